@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import type { StepAnswer } from '../../lib/handle/step-answers.ts';
+import type { StepAnswer } from '../../lib/steps/step-answers.ts';
 import { doneAnswer } from '../dead-letters/steps.ts';
 import { gathered } from './dlq-options.ts';
 

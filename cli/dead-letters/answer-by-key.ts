@@ -1,4 +1,4 @@
-import type { StepAnswer } from '../../lib/handle/step-answers.ts';
+import type { StepAnswer } from '../../lib/steps/step-answers.ts';
 import { shellWord, visible } from '../terminal/output.ts';
 import type { ReadClaim } from './claims.ts';
 import type { DeadLetter } from './dead-letter.ts';

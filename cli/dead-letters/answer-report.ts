@@ -1,5 +1,5 @@
 // What a redrive says about a person's answers. A result is shown only together with the body.
-import type { StepAnswer } from '../../lib/handle/step-answers.ts';
+import type { StepAnswer } from '../../lib/steps/step-answers.ts';
 
 /** @param body - the message's body, if the person asked to see it */
 export function answerNotes(

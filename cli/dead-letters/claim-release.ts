@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { leaseIsOver } from '../../lib/core/lease.ts';
 import type { ClaimRow } from '../../lib/core/words.ts';
-import { answerSteps, type StepAnswer } from '../../lib/handle/step-answers.ts';
+import { answerSteps, type StepAnswer } from '../../lib/steps/step-answers.ts';
 import type { ClaimStore } from '../../lib/store/port.ts';
 import { momentText } from '../terminal/output.ts';
 import { answerFlags, openSteps } from './steps.ts';

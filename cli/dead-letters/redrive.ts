@@ -1,8 +1,8 @@
 import { setTimeout } from 'node:timers/promises';
 import { SendMessageCommand, type SQSClient } from '@aws-sdk/client-sqs';
 import { toError } from '../../lib/core/thrown.ts';
-import { answerSteps, type StepAnswer } from '../../lib/handle/step-answers.ts';
 import { runLanes } from '../../lib/invocation/lanes.ts';
+import { answerSteps, type StepAnswer } from '../../lib/steps/step-answers.ts';
 import type { ClaimStore } from '../../lib/store/port.ts';
 import {
   type ClaimNow,

@@ -1,8 +1,8 @@
 import { leaseIsOver, rowIsExpired } from '../../lib/core/lease.ts';
 import { readSteps, type StepRecord } from '../../lib/core/steps.ts';
 import type { ClaimRow } from '../../lib/core/words.ts';
-import { applyAnswers, needsAnswer, type StepAnswer } from '../../lib/handle/step-answers.ts';
 import { findRoundedIntegers } from '../../lib/message/large-integers.ts';
+import { applyAnswers, needsAnswer, type StepAnswer } from '../../lib/steps/step-answers.ts';
 import { shellWord } from '../terminal/output.ts';
 import type { ClaimNow } from './claims.ts';
 import type { DeadLetter } from './dead-letter.ts';

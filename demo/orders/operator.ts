@@ -2,7 +2,7 @@ import { claimReader } from '../../cli/dead-letters/claims.ts';
 import { findQueue } from '../../cli/dead-letters/queue.ts';
 import { type Redriven, redrive } from '../../cli/dead-letters/redrive.ts';
 import { unfinishedSteps } from '../../lib/core/steps.ts';
-import { answerSteps, type StepAnswer } from '../../lib/handle/step-answers.ts';
+import { answerSteps, type StepAnswer } from '../../lib/steps/step-answers.ts';
 import { dynamoClaims } from '../../lib/store/dynamo.ts';
 import type { LocalAws } from '../../testing/aws/local-aws.ts';
 import type { Booking } from './providers.ts';

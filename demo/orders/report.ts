@@ -1,7 +1,7 @@
 import { styleText } from 'node:util';
 import Table from 'cli-table3';
 import { shownDivergences } from '../../cli/terminal/output.ts';
-import type { StepAnswer } from '../../lib/handle/step-answers.ts';
+import type { StepAnswer } from '../../lib/steps/step-answers.ts';
 import type { Ledger } from './providers.ts';
 
 /** What a run left in the database and at the providers, and what was done to it. */

@@ -2,15 +2,15 @@ import type { Attempt, PreviousAttempt } from '../api/attempt.ts';
 import { refuseLate, refuseUnknown } from '../core/checks.ts';
 import type { Ambient } from '../core/clock.ts';
 import { FencedOutError, warnOnce } from '../core/errors.ts';
+import type { Handled } from '../core/handled.ts';
 import type { ClaimRow } from '../core/words.ts';
 import type { Claimed } from '../invocation/delivery.ts';
+import { type AttemptInternals, internalsKey } from '../steps/internals.ts';
+import { SkippableWork } from '../steps/skippable-work.ts';
+import { Steps } from '../steps/steps.ts';
 import { effectKey, ensureEffectKeyAlive } from './effect-key.ts';
 import { type CollectedFollowUps, createFollowUps } from './follow-ups.ts';
-import type { Handled } from './handled.ts';
-import { type AttemptInternals, internalsKey } from './internals.ts';
 import { LimitWatch } from './limit-watch.ts';
-import { SkippableWork } from './skippable-work.ts';
-import { Steps } from './steps.ts';
 import { type CollectedTransaction, createTransaction } from './transaction.ts';
 
 /** What an attempt is built from. */

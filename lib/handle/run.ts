@@ -2,10 +2,10 @@ import type { UserCode } from '../api/attempt.ts';
 import { endIsUnknown } from '../claim/decide.ts';
 import { inTime } from '../core/clock.ts';
 import { FencedOutError } from '../core/errors.ts';
+import { type Handled, handled } from '../core/handled.ts';
 import { isNamed } from '../core/thrown.ts';
 import { attemptOf, type Claimed } from '../invocation/delivery.ts';
 import { callLimit, leaseMillisNow, tell } from '../invocation/invocation.ts';
-import { type Handled, handled } from './handled.ts';
 import { type Lease, startHeartbeat } from './heartbeat.ts';
 import type { OpenAttempt } from './open-attempt.ts';
 

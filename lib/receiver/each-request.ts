@@ -1,11 +1,11 @@
 import type { Attempt } from '../api/attempt.ts';
 import { type Claiming, claimWork } from '../claim/claim.ts';
 import { ConfigurationError } from '../core/errors.ts';
+import { handled } from '../core/handled.ts';
 import { defaultLeaseMillis, millisUntilFree } from '../core/lease.ts';
 import { stepUnknownError, unfinishedSteps } from '../core/steps.ts';
 import { isNamed, toError, wantedBackAfterSeconds } from '../core/thrown.ts';
 import type { ClaimRow } from '../core/words.ts';
-import { handled } from '../handle/handled.ts';
 import { type OpenAttempt, openAttempt } from '../handle/open-attempt.ts';
 import { leaveBehind, runClaimed } from '../handle/run.ts';
 import { attemptOf, type Claimed, type Work } from '../invocation/delivery.ts';

@@ -1,9 +1,9 @@
 import type { Message } from '../api/options.ts';
 import { isKeyInBody } from '../arrive/message.ts';
 import { inTime } from '../core/clock.ts';
+import { handled } from '../core/handled.ts';
 import { toError } from '../core/thrown.ts';
 import type { ClaimRow, Outcome } from '../core/words.ts';
-import { handled } from '../handle/handled.ts';
 import { acknowledged, type Ending, type ReadDelivery, returned } from '../invocation/delivery.ts';
 import { tell } from '../invocation/invocation.ts';
 import { oweFollowUps } from './dead-letter.ts';

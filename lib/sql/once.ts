@@ -6,9 +6,9 @@ import {
   StepUsageError,
   shown,
 } from '../core/errors.ts';
-import { internalsOf } from '../handle/internals.ts';
-import { checkNamedWork } from '../handle/skippable-work.ts';
-import { decodeResult, encodeResult } from '../handle/step-result.ts';
+import { internalsOf } from '../steps/internals.ts';
+import { checkNamedWork } from '../steps/skippable-work.ts';
+import { decodeResult, encodeResult } from '../steps/step-result.ts';
 import { decideEntry, newEntry, type Refusal } from './entry.ts';
 import type { InboxTable } from './inbox-table.ts';
 import type { Sql } from './sql.ts';

@@ -1,6 +1,6 @@
 // pg and mysql2 have no transaction function, and their COMMIT does not throw if the database has rolled back.
 import { hasMethods } from '../core/checks.ts';
-import { inOpenTransaction } from '../handle/open-transaction.ts';
+import { inOpenTransaction } from '../steps/open-transaction.ts';
 import { checkArguments } from './adapters.ts';
 import { mysqlCodes } from './dialects.ts';
 import { hasCode } from './sql.ts';

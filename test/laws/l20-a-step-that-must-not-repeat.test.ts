@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import * as product from '../../lib/consumer/consumer.ts';
 import { StepUnknownError, StepUsageError } from '../../lib/core/errors.ts';
 import { refOf } from '../../lib/core/words.ts';
-import { answerSteps } from '../../lib/handle/step-answers.ts';
+import { answerSteps } from '../../lib/steps/step-answers.ts';
 import { type CrashPoint, crashAfter } from '../../testing/crash-after.ts';
 import { awsError } from '../support/faulty-table.ts';
 import { storiesIn } from '../support/parking/dead-letters.ts';

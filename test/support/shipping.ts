@@ -1,7 +1,7 @@
 import type { Attempt } from '../../lib/api/attempt.ts';
 import { readSteps } from '../../lib/core/steps.ts';
 import type { ClaimRow } from '../../lib/core/words.ts';
-import { answerSteps, type StepAnswer } from '../../lib/handle/step-answers.ts';
+import { answerSteps, type StepAnswer } from '../../lib/steps/step-answers.ts';
 import { deadLetterOf, parkedIn, redriven, storiesIn } from './parking/dead-letters.ts';
 import { type WorldOptions, world } from './rig.ts';
 

@@ -1,5 +1,5 @@
 import type { ClaimRow } from '../../../lib/core/words.ts';
-import type { StepAnswer } from '../../../lib/handle/step-answers.ts';
+import type { StepAnswer } from '../../../lib/steps/step-answers.ts';
 import { doneAnswer, openSteps } from '../steps.ts';
 import type { StepQuestion, TypedAnswer } from './told.ts';
 

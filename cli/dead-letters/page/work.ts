@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { SQSClient } from '@aws-sdk/client-sqs';
 import { toError } from '../../../lib/core/thrown.ts';
-import type { StepAnswer } from '../../../lib/handle/step-answers.ts';
+import type { StepAnswer } from '../../../lib/steps/step-answers.ts';
 import type { ClaimStore } from '../../../lib/store/port.ts';
 import { type ClaimName, claimNameOf, type ReadClaim } from '../claims.ts';
 import { firstMessageIdOf } from '../dead-letter.ts';

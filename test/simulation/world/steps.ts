@@ -2,7 +2,7 @@ import type { Attempt } from '../../../lib/api/attempt.ts';
 import type { Ambient } from '../../../lib/core/clock.ts';
 import { leaseIsOver } from '../../../lib/core/lease.ts';
 import { unfinishedSteps } from '../../../lib/core/steps.ts';
-import { answerSteps } from '../../../lib/handle/step-answers.ts';
+import { answerSteps } from '../../../lib/steps/step-answers.ts';
 import type { Run, Work } from '../facts.ts';
 import { claimTable } from './tables.ts';
 import type { World } from './world.ts';
