@@ -33,7 +33,6 @@ export {
   StepUnknownError,
   TransactionRejectedError,
 } from './core/errors.ts';
-export { isTransient } from './core/transient.ts';
 export type { Outcome, TraceCarrier } from './core/words.ts';
 export {
   type HttpRequest,
@@ -42,6 +41,7 @@ export {
   memoryClaims,
   type NativeAttributes,
 } from './deprecated.ts';
+export { isTransient } from './foreign-errors/transient.ts';
 export { stateMachine } from './handle/transition.ts';
 export { keyFrom } from './message/key-from.ts';
 export { largeIntegersAsStrings } from './message/large-integers.ts';

@@ -1,5 +1,5 @@
 import { millisUntilFree } from '../lib/core/lease.ts';
-import { toError } from '../lib/core/thrown.ts';
+import { toError } from '../lib/foreign-errors/thrown.ts';
 import type { SqsBatchResponse, SqsEvent } from '../lib/message/record.ts';
 import type { ClaimStore } from '../lib/store/port.ts';
 import { itemToRow } from '../lib/store/row.ts';

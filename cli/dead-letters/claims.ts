@@ -1,8 +1,8 @@
 import { setTimeout } from 'node:timers/promises';
 import { BatchGetItemCommand, type DynamoDBClient } from '@aws-sdk/client-dynamodb';
 import { leaseIsOver, rowIsExpired } from '../../lib/core/lease.ts';
-import { isNamed } from '../../lib/core/thrown.ts';
 import type { ClaimRow } from '../../lib/core/words.ts';
+import { isNamed } from '../../lib/foreign-errors/thrown.ts';
 import { rowKey, unkeyedRowKey } from '../../lib/message/key.ts';
 import type { ClaimStore } from '../../lib/store/port.ts';
 import { itemToRow } from '../../lib/store/row.ts';

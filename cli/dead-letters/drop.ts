@@ -1,4 +1,4 @@
-import { toError } from '../../lib/core/thrown.ts';
+import { toError } from '../../lib/foreign-errors/thrown.ts';
 import { counted } from '../terminal/output.ts';
 import { eachOf } from './batches.ts';
 import { type DeadLetterView, viewOf } from './dead-letter-view.ts';

@@ -1,6 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
 import { SendMessageCommand, type SQSClient } from '@aws-sdk/client-sqs';
-import { toError } from '../../lib/core/thrown.ts';
+import { toError } from '../../lib/foreign-errors/thrown.ts';
 import { runLanes } from '../../lib/invocation/lanes.ts';
 import { answerSteps, type StepAnswer } from '../../lib/steps/step-answers.ts';
 import type { ClaimStore } from '../../lib/store/port.ts';

@@ -1,6 +1,6 @@
 import type { ConsumerOptions, Message } from '../api/options.ts';
 import { NoKeyError } from '../core/errors.ts';
-import { isNamed, toError } from '../core/thrown.ts';
+import { isNamed, toError } from '../foreign-errors/thrown.ts';
 import type { Delivery, ReadDelivery } from '../invocation/delivery.ts';
 import { callLimit } from '../invocation/invocation.ts';
 import { className, type ParsedBody, parseBody } from '../message/body.ts';

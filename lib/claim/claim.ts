@@ -1,7 +1,7 @@
 import { StoreUnavailableError } from '../core/errors.ts';
 import { skewMillis } from '../core/lease.ts';
-import { isNamed } from '../core/thrown.ts';
 import type { ClaimRow, Landing } from '../core/words.ts';
+import { isNamed } from '../foreign-errors/thrown.ts';
 import type { Claim, Delivery, ReadDelivery, Work } from '../invocation/delivery.ts';
 import { callLimit, expiryOf, leaseMillisNow, tell } from '../invocation/invocation.ts';
 import { checkDenial } from '../store/denial.ts';

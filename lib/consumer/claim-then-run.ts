@@ -1,6 +1,6 @@
 import { claimArrival } from '../claim/claim.ts';
 import type { Purpose } from '../claim/decide.ts';
-import { isNamed, toError } from '../core/thrown.ts';
+import { isNamed, toError } from '../foreign-errors/thrown.ts';
 import {
   type Claimed,
   type Delivery,

@@ -1,8 +1,8 @@
-import { inPlaceOf } from '../core/causes.ts';
 import { inTime } from '../core/clock.ts';
 import { ConfigurationError, UnexplainedFailure } from '../core/errors.ts';
 import { isUnfinished } from '../core/handled.ts';
-import { isNamed } from '../core/thrown.ts';
+import { inPlaceOf } from '../foreign-errors/causes.ts';
+import { isNamed } from '../foreign-errors/thrown.ts';
 import { type Delivery, type Ending, type Invocation, returned } from '../invocation/delivery.ts';
 import { tell } from '../invocation/invocation.ts';
 import { runLanes } from '../invocation/lanes.ts';

@@ -1,6 +1,6 @@
-import { causesOf } from '../core/causes.ts';
 import { LimitExceededError, UnexplainedFailure } from '../core/errors.ts';
 import type { Handled } from '../core/handled.ts';
+import { causesOf } from '../foreign-errors/causes.ts';
 
 /**
  * Remembers the limit that an attempt exceeded, because its error may not reach the engine: handlers wrap errors, and

@@ -3,7 +3,7 @@ import { endIsUnknown } from '../claim/decide.ts';
 import { inTime } from '../core/clock.ts';
 import { FencedOutError } from '../core/errors.ts';
 import { type Handled, handled } from '../core/handled.ts';
-import { isNamed } from '../core/thrown.ts';
+import { isNamed } from '../foreign-errors/thrown.ts';
 import { attemptOf, type Claimed } from '../invocation/delivery.ts';
 import { callLimit, leaseMillisNow, tell } from '../invocation/invocation.ts';
 import { type Lease, startHeartbeat } from './heartbeat.ts';

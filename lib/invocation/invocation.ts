@@ -1,7 +1,7 @@
 import { inTime, pause, whenOver } from '../core/clock.ts';
 import { ConfigurationError, warnOnce } from '../core/errors.ts';
 import { defaultLeaseMillis, expiryEpochSeconds } from '../core/lease.ts';
-import { isNamed } from '../core/thrown.ts';
+import { isNamed } from '../foreign-errors/thrown.ts';
 import { keyHash } from '../message/key.ts';
 import { type OnceEvent, type OnceEventType, publish } from '../observe/events.ts';
 import { noteDenial } from '../store/denial.ts';

@@ -1,7 +1,7 @@
 import type { StandardSchemaV1 } from '@standard-schema/spec';
-import { inPlaceOf } from '../core/causes.ts';
 import { UnparseableError, warnOnce } from '../core/errors.ts';
-import { isNamed, toError } from '../core/thrown.ts';
+import { inPlaceOf } from '../foreign-errors/causes.ts';
+import { isNamed, toError } from '../foreign-errors/thrown.ts';
 import type { BodySource } from './fingerprint.ts';
 import { findRoundedIntegers } from './large-integers.ts';
 

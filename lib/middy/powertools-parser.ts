@@ -1,5 +1,5 @@
 import { ConfigurationError } from '../core/errors.ts';
-import { isNamed } from '../core/thrown.ts';
+import { isNamed } from '../foreign-errors/thrown.ts';
 
 /** What to change when Powertools' parser middleware has taken the place of the records. */
 export const envelopeAdvice =

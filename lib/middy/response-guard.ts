@@ -1,5 +1,5 @@
 import { processWide } from '../core/process-wide.ts';
-import { isNamed } from '../core/thrown.ts';
+import { isNamed } from '../foreign-errors/thrown.ts';
 import { addSettledResults, failingResponse } from './partial-batch-failure.ts';
 
 /** What a middleware is given and may change; Middy 6 and 7 both fit. */

@@ -1,7 +1,7 @@
 import { channel } from 'node:diagnostics_channel';
 import { ConfigurationError, warnOnce } from '../core/errors.ts';
-import { isNamed, toError } from '../core/thrown.ts';
 import type { TraceCarrier } from '../core/words.ts';
+import { isNamed, toError } from '../foreign-errors/thrown.ts';
 
 /** What became of a message, or a step on its way. */
 export type OnceEventType = OutcomeEventType | StepEventType | NamedStepEventType;

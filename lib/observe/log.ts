@@ -1,9 +1,9 @@
 import { Console } from 'node:console';
 import { hasMethods } from '../core/checks.ts';
-import { causeNote, kindOf } from '../core/error-summary.ts';
 import { ConfigurationError, hide, shown } from '../core/errors.ts';
 import { printable } from '../core/printable.ts';
-import { framesOf, toError } from '../core/thrown.ts';
+import { causeNote, kindOf } from '../foreign-errors/error-summary.ts';
+import { framesOf, toError } from '../foreign-errors/thrown.ts';
 import { type Observer, type OnceEvent, outcomeOf, wantOnlyTrouble } from './events.ts';
 
 /** Any logger with these three: Powertools, pino, console. */

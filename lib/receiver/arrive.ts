@@ -1,4 +1,4 @@
-import { isNamed, toError, wantedBackAfterSeconds } from '../core/thrown.ts';
+import { isNamed, toError, wantedBackAfterSeconds } from '../foreign-errors/thrown.ts';
 import type { EngineInvocation, Work } from '../invocation/delivery.ts';
 import { callReader, parseBody } from '../message/body.ts';
 import { type Fingerprinted, givenFingerprint } from '../message/fingerprint.ts';

@@ -1,6 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { ConfigurationError } from '../core/errors.ts';
-import { toError } from '../core/thrown.ts';
+import { toError } from '../foreign-errors/thrown.ts';
 import type { InvocationContext } from '../invocation/deadline.ts';
 import { EventHandover, requireFunction } from '../middy/event-handover.ts';
 import { guardResponse, isTimeoutOfMiddy, type MiddlewareRequest } from '../middy/response-guard.ts';

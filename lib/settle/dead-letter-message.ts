@@ -1,6 +1,6 @@
 import type { MessageAttributeValue, SendMessageCommandInput } from '@aws-sdk/client-sqs';
-import { errorSummary } from '../core/error-summary.ts';
 import type { ClaimRow } from '../core/words.ts';
+import { errorSummary } from '../foreign-errors/error-summary.ts';
 import { isFifoUrl } from '../handle/follow-ups.ts';
 import type { Delivery, ReadDelivery } from '../invocation/delivery.ts';
 import {

@@ -1,7 +1,7 @@
 import type { SendMessageCommandInput, SendMessageCommandOutput } from '@aws-sdk/client-sqs';
-import { lastErrorOf } from '../core/error-summary.ts';
-import { isNamed, toError } from '../core/thrown.ts';
 import { type ClaimRow, letGoReason, refOf } from '../core/words.ts';
+import { lastErrorOf } from '../foreign-errors/error-summary.ts';
+import { isNamed, toError } from '../foreign-errors/thrown.ts';
 import {
   acknowledged,
   type Delivery,

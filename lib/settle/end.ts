@@ -1,5 +1,5 @@
-import { isCutOff } from '../core/causes.ts';
-import { isNamed, toError, wantedBackAfterSeconds } from '../core/thrown.ts';
+import { isCutOff } from '../foreign-errors/causes.ts';
+import { isNamed, toError, wantedBackAfterSeconds } from '../foreign-errors/thrown.ts';
 import type { OpenAttempt } from '../handle/open-attempt.ts';
 import { acknowledged, type Claimed, type Ending, type ReadDelivery } from '../invocation/delivery.ts';
 import { isLastDelivery, oweFollowUps } from './dead-letter.ts';

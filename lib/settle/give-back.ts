@@ -1,5 +1,5 @@
 import { millisUntilFree } from '../core/lease.ts';
-import { isNamed, toError } from '../core/thrown.ts';
+import { isNamed, toError } from '../foreign-errors/thrown.ts';
 import {
   attemptOf,
   type Claimed,

@@ -1,6 +1,6 @@
-import { lastErrorOf } from '../core/error-summary.ts';
-import { isNamed } from '../core/thrown.ts';
 import type { Landing, ParkReason } from '../core/words.ts';
+import { lastErrorOf } from '../foreign-errors/error-summary.ts';
+import { isNamed } from '../foreign-errors/thrown.ts';
 import { attemptOf, type Claimed, type Ending, type ReadDelivery } from '../invocation/delivery.ts';
 import { expiryOf, persist, tell, type Unavailable } from '../invocation/invocation.ts';
 import type { Parking } from '../store/port.ts';

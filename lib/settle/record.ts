@@ -1,7 +1,7 @@
 import { asFound } from '../claim/claim-row.ts';
-import { lastErrorOf } from '../core/error-summary.ts';
-import { isNamed } from '../core/thrown.ts';
 import { type ClaimRef, type ClaimRow, refOf } from '../core/words.ts';
+import { lastErrorOf } from '../foreign-errors/error-summary.ts';
+import { isNamed } from '../foreign-errors/thrown.ts';
 import type { OpenAttempt } from '../handle/open-attempt.ts';
 import { attemptOf, type Claimed, type EngineInvocation, type Work } from '../invocation/delivery.ts';
 import { callLimit, expiryOf, persist, tell, type Unavailable } from '../invocation/invocation.ts';

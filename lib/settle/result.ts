@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
-import { isNamed } from '../core/thrown.ts';
 import type { ClaimRow, Outcome } from '../core/words.ts';
+import { isNamed } from '../foreign-errors/thrown.ts';
 import type { OpenAttempt } from '../handle/open-attempt.ts';
 
 /**

@@ -1,5 +1,5 @@
 import type { SendMessageBatchRequestEntry, SQSClient } from '@aws-sdk/client-sqs';
-import { toError, withMessage } from '../core/thrown.ts';
+import { toError, withMessage } from '../foreign-errors/thrown.ts';
 import { type FollowUpRecord, followUpFrom, isFifoUrl } from '../handle/follow-ups.ts';
 import { sqsSdk } from '../invocation/patient-sqs.ts';
 import { boundTo, onceAttributeName } from '../message/once-attribute.ts';

@@ -1,7 +1,7 @@
-import { isCutOff, originalOf } from '../core/causes.ts';
-import { lastErrorOf } from '../core/error-summary.ts';
 import { warnOnce } from '../core/errors.ts';
-import { isNamed, toError, wantedBackAfterSeconds } from '../core/thrown.ts';
+import { isCutOff, originalOf } from '../foreign-errors/causes.ts';
+import { lastErrorOf } from '../foreign-errors/error-summary.ts';
+import { isNamed, toError, wantedBackAfterSeconds } from '../foreign-errors/thrown.ts';
 import type { Claimed, Delivery, Ending, ReadDelivery } from '../invocation/delivery.ts';
 import { className } from '../message/body.ts';
 import { giveBack } from './give-back.ts';

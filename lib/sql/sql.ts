@@ -1,5 +1,5 @@
-import { causesOf } from '../core/causes.ts';
 import { StepUsageError } from '../core/errors.ts';
+import { causesOf } from '../foreign-errors/causes.ts';
 
 /** A parameter of one of the inbox's statements. */
 export type SqlValue = string | number;

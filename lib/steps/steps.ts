@@ -1,10 +1,10 @@
 import type { StepOptions } from '../api/step.ts';
-import { isCutOff, kindsOf } from '../core/causes.ts';
 import { checkOptions, oneOf } from '../core/checks.ts';
 import { ConfigurationError, LimitExceededError, StepUsageError, shown, warnOnce } from '../core/errors.ts';
 import { type Handled, handled } from '../core/handled.ts';
 import { stepUnknownError } from '../core/steps.ts';
-import { toError } from '../core/thrown.ts';
+import { isCutOff, kindsOf } from '../foreign-errors/causes.ts';
+import { toError } from '../foreign-errors/thrown.ts';
 import { attemptOf, type Claimed } from '../invocation/delivery.ts';
 import { tell } from '../invocation/invocation.ts';
 import type { NamedStepEventType } from '../observe/events.ts';

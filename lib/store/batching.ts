@@ -1,7 +1,7 @@
 import type { AttributeValue } from '@aws-sdk/client-dynamodb';
 import { StoreUnavailableError, warnOnce } from '../core/errors.ts';
-import { toError } from '../core/thrown.ts';
 import { type ClaimRef, type ClaimRow, type Landing, landed, refOf } from '../core/words.ts';
+import { toError } from '../foreign-errors/thrown.ts';
 import { isKmsFault } from './diagnosis.ts';
 import { call } from './failure.ts';
 import { type Attributes, type CallLimit, type ClaimStore, timeLeft } from './port.ts';

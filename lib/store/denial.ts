@@ -1,6 +1,6 @@
 import { processWide } from '../core/process-wide.ts';
-import { isNamed } from '../core/thrown.ts';
 import type { ClaimRef } from '../core/words.ts';
+import { isNamed } from '../foreign-errors/thrown.ts';
 import { type CallLimit, type ClaimStore, type Settlement, timeLeft } from './port.ts';
 
 /*

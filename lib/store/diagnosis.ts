@@ -1,5 +1,5 @@
 import { ConfigurationError, StoreUnavailableError } from '../core/errors.ts';
-import { isNamed } from '../core/thrown.ts';
+import { isNamed } from '../foreign-errors/thrown.ts';
 import { tableNameOf, type Writes, writeOf } from './port.ts';
 
 // Turns the error of a DynamoDB call into one that names the table, the cause and the fix.

@@ -8,10 +8,10 @@ import { runInNewContext } from 'node:vm';
 import { DrizzleQueryError } from 'drizzle-orm/errors';
 import { build } from 'esbuild';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { errorSummary } from '../../lib/core/error-summary.ts';
 import type { ErrorDetails } from '../../lib/core/errors.ts';
 import * as errors from '../../lib/core/errors.ts';
-import { isNamed, toError } from '../../lib/core/thrown.ts';
+import { errorSummary } from '../../lib/foreign-errors/error-summary.ts';
+import { isNamed, toError } from '../../lib/foreign-errors/thrown.ts';
 
 /** Things that throw at whoever looks at them. */
 function hostile(): Record<string, unknown> {

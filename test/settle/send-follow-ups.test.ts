@@ -7,7 +7,7 @@ import {
 import fc from 'fast-check';
 import { beforeAll, describe, expect, test } from 'vitest';
 import type { FollowUp } from '../../lib/api/attempt.ts';
-import { errorSummary } from '../../lib/core/error-summary.ts';
+import { errorSummary } from '../../lib/foreign-errors/error-summary.ts';
 import { createFollowUps } from '../../lib/handle/follow-ups.ts';
 import { sendFollowUps } from '../../lib/settle/send-follow-ups.ts';
 import type { LocalAws } from '../../testing/aws/local-aws.ts';

@@ -1,5 +1,5 @@
-import { isNamed } from '../../lib/core/thrown.ts';
 import type { ClaimRow } from '../../lib/core/words.ts';
+import { isNamed } from '../../lib/foreign-errors/thrown.ts';
 import { followUpFrom } from '../../lib/handle/follow-ups.ts';
 import { keyHash } from '../../lib/message/key.ts';
 import {

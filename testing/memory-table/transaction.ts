@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { CancellationReason } from '@aws-sdk/client-dynamodb';
-import { isNamed } from '../../lib/core/thrown.ts';
+import { isNamed } from '../../lib/foreign-errors/thrown.ts';
 import type { TransactStatement } from '../../lib/store/port.ts';
 import {
   conditionFailedMessage,

@@ -1,6 +1,6 @@
 import type { DynamoDBClient } from '@aws-sdk/client-dynamodb';
 import type { SQSClient } from '@aws-sdk/client-sqs';
-import { isNamed } from '../../../lib/core/thrown.ts';
+import { isNamed } from '../../../lib/foreign-errors/thrown.ts';
 import type { ClaimStore } from '../../../lib/store/port.ts';
 import { pageAssets } from '../../pages/assets.ts';
 import { claimFacts, claimWord } from '../claim-facts.ts';

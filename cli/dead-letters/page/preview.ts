@@ -1,5 +1,5 @@
 import { readSteps } from '../../../lib/core/steps.ts';
-import { toError } from '../../../lib/core/thrown.ts';
+import { toError } from '../../../lib/foreign-errors/thrown.ts';
 import { counted } from '../../terminal/output.ts';
 import { planFor, refuseCorrection } from '../claims.ts';
 import { mayHaveRun, reasonOf } from '../dead-letter.ts';

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
-import { toError } from '../../../lib/core/thrown.ts';
+import { toError } from '../../../lib/foreign-errors/thrown.ts';
 import type { PageAssets } from '../../pages/bundle-page.ts';
 
 /** What answers the page's requests, by name. */

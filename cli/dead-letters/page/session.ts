@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { SQSClient } from '@aws-sdk/client-sqs';
-import { toError } from '../../../lib/core/thrown.ts';
+import { toError } from '../../../lib/foreign-errors/thrown.ts';
 import { type ReadClaim, readOrUnknown } from '../claims.ts';
 import { look } from '../look.ts';
 import { countsOf, type DeadLetterQueue } from '../queue.ts';

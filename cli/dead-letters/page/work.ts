@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { SQSClient } from '@aws-sdk/client-sqs';
-import { toError } from '../../../lib/core/thrown.ts';
+import { toError } from '../../../lib/foreign-errors/thrown.ts';
 import type { StepAnswer } from '../../../lib/steps/step-answers.ts';
 import type { ClaimStore } from '../../../lib/store/port.ts';
 import { type ClaimName, claimNameOf, type ReadClaim } from '../claims.ts';

@@ -1,6 +1,6 @@
 import { unfinishedSteps } from '../../../lib/core/steps.ts';
-import { isNamed } from '../../../lib/core/thrown.ts';
 import type { ClaimRow } from '../../../lib/core/words.ts';
+import { isNamed } from '../../../lib/foreign-errors/thrown.ts';
 import type { Work } from '../facts.ts';
 import { usualReceives } from '../plan.ts';
 import { startMillis } from '../world/agenda.ts';

@@ -1,4 +1,4 @@
-import { isNamed } from '../../../lib/core/thrown.ts';
+import { isNamed } from '../../../lib/foreign-errors/thrown.ts';
 import type { Run } from '../facts.ts';
 import { isProviderDown } from '../world/outage.ts';
 import { shortRetentionSeconds } from '../world/service.ts';

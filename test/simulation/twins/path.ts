@@ -2,7 +2,7 @@ import { SendMessageCommand } from '@aws-sdk/client-sqs';
 import type { ConsumerOptions } from '../../../lib/api/options.ts';
 import type * as asking from '../../../lib/claim/claim.ts';
 import { claimRow } from '../../../lib/claim/claim-row.ts';
-import { isNamed } from '../../../lib/core/thrown.ts';
+import { isNamed } from '../../../lib/foreign-errors/thrown.ts';
 import type * as heartbeats from '../../../lib/handle/heartbeat.ts';
 import type * as persisting from '../../../lib/invocation/invocation.ts';
 import type * as lanes from '../../../lib/invocation/lanes.ts';

@@ -1,5 +1,5 @@
 import type * as rows from '../../../lib/claim/claim-row.ts';
-import type * as causes from '../../../lib/core/causes.ts';
+import type * as causes from '../../../lib/foreign-errors/causes.ts';
 import { without } from './statements.ts';
 import { replacing, type Twin } from './twin.ts';
 

@@ -1,4 +1,4 @@
-import { isNamed } from '../../../lib/core/thrown.ts';
+import { isNamed } from '../../../lib/foreign-errors/thrown.ts';
 import type { Batches, BatchStatement, StatementError } from '../../../lib/store/batching.ts';
 import { callOver } from './network.ts';
 import { readStatement, type SingleWrite } from './partiql.ts';

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, test } from 'vitest';
-import { isCutOff } from '../../lib/core/causes.ts';
+import { isCutOff } from '../../lib/foreign-errors/causes.ts';
 import { FencedOutError, isTransient } from '../../lib/index.ts';
 
 const error = (fields: object) => Object.assign(new Error('failed'), fields);

@@ -1,6 +1,6 @@
 // Reads what user code or a library threw, which can be any value.
 import { types } from 'node:util';
-import { hide, shown } from './errors.ts';
+import { hide, shown } from '../core/errors.ts';
 
 /**
  * Whether something thrown is the error of that name, or a subclass of it, from this copy of the package or

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { expect, test } from 'vitest';
-import { errorSummary } from '../../lib/core/error-summary.ts';
+import { errorSummary } from '../../lib/foreign-errors/error-summary.ts';
 import { parkedIn, storyOf } from '../support/parking/dead-letters.ts';
 import { keyed, receiver } from '../support/receiver-rig.ts';
 import { record } from '../support/records.ts';
