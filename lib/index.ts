@@ -15,13 +15,13 @@ export type {
 } from './api/attempt.ts';
 export type { Backoff, ConsumerOptions, Keyed, Message, Outage } from './api/options.ts';
 export type { Jsonified, StepOptions } from './api/step.ts';
-export { attemptFor } from './consumer/attempt-for.ts';
 export {
   type ConsumerMiddleware,
   consumeOnce,
   idempotentConsumer,
   type LambdaHandler,
 } from './consumer/consumer.ts';
+export { attemptFor } from './consumer/whole-event/attempt-for.ts';
 export {
   ConfigurationError,
   EffectKeyExpiredError,

@@ -10,7 +10,7 @@ import { unstarted } from '../settle/give-back.ts';
 import { eachMessage } from './each-message.ts';
 import { answerEvent, type Consumer, captureAll, createConsumer, messageIdsOf, recordsOf } from './event.ts';
 import { consumerSettings } from './settings.ts';
-import { WholeEventMiddleware } from './whole-event-middleware.ts';
+import { WholeEventMiddleware } from './whole-event/middleware.ts';
 
 /** A Lambda handler: what Lambda calls. */
 export type LambdaHandler = (event: unknown, context?: unknown) => Promise<SqsBatchResponse>;

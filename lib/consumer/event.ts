@@ -9,7 +9,7 @@ import type { SqsBatchResponse, SqsRecord } from '../message/record.ts';
 import { bodyParserAdvice, type NormalizedRecords } from '../middy/event-normalizer.ts';
 import { envelopeAdvice } from '../middy/powertools-parser.ts';
 import { batchResponse, setVisibility } from '../settle/visibility.ts';
-import { isInHand } from './attempt-for.ts';
+import { isInHand } from './whole-event/attempt-for.ts';
 
 /** A consumer, and what it has learned of its queues. */
 export interface Consumer {

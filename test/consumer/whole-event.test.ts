@@ -1,6 +1,6 @@
 /** An existing handler that takes its event whole, unchanged, behind the middleware. */
 import { describe, expect, it } from 'vitest';
-import { attemptFor } from '../../lib/consumer/attempt-for.ts';
+import { attemptFor } from '../../lib/consumer/whole-event/attempt-for.ts';
 import { PoisonMessageError, RetryLaterError } from '../../lib/core/errors.ts';
 import type { Outcome } from '../../lib/core/words.ts';
 import { rowKey } from '../../lib/message/key.ts';

@@ -1,7 +1,7 @@
 // A fixed limit is refused at once and by name: another attempt would only repeat the work before it.
 import { describe, expect, test } from 'vitest';
 import type { Attempt, FollowUp } from '../../lib/api/attempt.ts';
-import { attemptFor } from '../../lib/consumer/attempt-for.ts';
+import { attemptFor } from '../../lib/consumer/whole-event/attempt-for.ts';
 import { RetryLaterError } from '../../lib/core/errors.ts';
 import type { SqsRecord } from '../../lib/message/record.ts';
 import { parkedIn, storyOf } from '../support/parking/dead-letters.ts';

@@ -4,8 +4,8 @@
  */
 import { describe, expect, it } from 'vitest';
 import type { Message } from '../../lib/api/options.ts';
-import { attemptFor } from '../../lib/consumer/attempt-for.ts';
 import { consumeOnce, idempotentConsumer } from '../../lib/consumer/consumer.ts';
+import { attemptFor } from '../../lib/consumer/whole-event/attempt-for.ts';
 import { createGate, type Gate } from '../../lib/invocation/gate.ts';
 import { longestPlaceMillis } from '../../lib/invocation/place.ts';
 import type { Locks } from '../../lib/invocation/thread-locks.ts';

@@ -1,7 +1,7 @@
 // L6, nothing lost, and L4, done is done, under a handler that takes its event whole: each result decides over the
 // record in its place, in `event.Records` as the handler leaves it.
 import { describe, expect, test } from 'vitest';
-import { attemptFor } from '../../lib/consumer/attempt-for.ts';
+import { attemptFor } from '../../lib/consumer/whole-event/attempt-for.ts';
 import type { SqsRecord } from '../../lib/message/record.ts';
 import { failedIds, fifoRecord, record } from '../support/records.ts';
 import { type Engine, type Middy, middys, wholeEvent, world } from '../support/rig.ts';

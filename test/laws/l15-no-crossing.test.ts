@@ -5,8 +5,8 @@
 import { describe, expect, it, test, vi } from 'vitest';
 import type { Attempt } from '../../lib/api/attempt.ts';
 import type { Message } from '../../lib/api/options.ts';
-import { attemptFor } from '../../lib/consumer/attempt-for.ts';
 import { consumeOnce, idempotentConsumer } from '../../lib/consumer/consumer.ts';
+import { attemptFor } from '../../lib/consumer/whole-event/attempt-for.ts';
 import { createGate, type Gate } from '../../lib/invocation/gate.ts';
 import { longestPlaceMillis } from '../../lib/invocation/place.ts';
 import type { SqsRecord } from '../../lib/message/record.ts';

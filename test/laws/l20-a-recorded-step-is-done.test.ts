@@ -1,7 +1,7 @@
 // L20: a recorded step is done. Once a step's result is recorded, its work does not run again for that key: not after a
 // throw, a crash, a takeover or a redrive.
 import { describe, expect, test } from 'vitest';
-import { attemptFor } from '../../lib/consumer/attempt-for.ts';
+import { attemptFor } from '../../lib/consumer/whole-event/attempt-for.ts';
 import { PoisonMessageError } from '../../lib/core/errors.ts';
 import { refOf } from '../../lib/core/words.ts';
 import * as attempts from '../../lib/handle/open-attempt.ts';

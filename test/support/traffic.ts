@@ -1,6 +1,6 @@
 import type { Attempt } from '../../lib/api/attempt.ts';
 import type { ConsumerOptions } from '../../lib/api/options.ts';
-import { attemptFor } from '../../lib/consumer/attempt-for.ts';
+import { attemptFor } from '../../lib/consumer/whole-event/attempt-for.ts';
 import type { SqsRecord } from '../../lib/message/record.ts';
 import { startMillis } from './hand-clock.ts';
 import { again, failedIds } from './records.ts';

@@ -1,19 +1,19 @@
-import { inTime } from '../core/clock.ts';
-import { ConfigurationError, UnexplainedFailure } from '../core/errors.ts';
-import { isUnfinished } from '../core/handled.ts';
-import { inPlaceOf } from '../foreign-errors/causes.ts';
-import { isNamed } from '../foreign-errors/thrown.ts';
-import { type Delivery, type Ending, type Invocation, returned } from '../invocation/delivery.ts';
-import { tell } from '../invocation/invocation.ts';
-import { runLanes } from '../invocation/lanes.ts';
-import type { Mode } from '../invocation/place.ts';
-import type { SqsBatchResponse, SqsRecord } from '../message/record.ts';
-import { setVisibility } from '../settle/visibility.ts';
-import { mayStart } from './claim-then-run.ts';
-import { answerEvent, type Consumer, captureAll, isNameable, messageIdsOf } from './event.ts';
+import { inTime } from '../../core/clock.ts';
+import { ConfigurationError, UnexplainedFailure } from '../../core/errors.ts';
+import { isUnfinished } from '../../core/handled.ts';
+import { inPlaceOf } from '../../foreign-errors/causes.ts';
+import { isNamed } from '../../foreign-errors/thrown.ts';
+import { type Delivery, type Ending, type Invocation, returned } from '../../invocation/delivery.ts';
+import { tell } from '../../invocation/invocation.ts';
+import { runLanes } from '../../invocation/lanes.ts';
+import type { Mode } from '../../invocation/place.ts';
+import type { SqsBatchResponse, SqsRecord } from '../../message/record.ts';
+import { setVisibility } from '../../settle/visibility.ts';
+import { mayStart } from '../claim-then-run.ts';
+import { answerEvent, type Consumer, captureAll, isNameable, messageIdsOf } from '../event.ts';
+import { turnMillis } from '../waiting-line.ts';
+import { EventMessage, type Stage } from './event-message.ts';
 import { done, type Result, resultsOf } from './results.ts';
-import { turnMillis } from './waiting-line.ts';
-import { EventMessage, type Stage } from './whole-event-message.ts';
 
 /**
  * One event under a handler that takes all its records. Every message is read and claimed, the handler runs once for

@@ -1,6 +1,6 @@
-import { ConfigurationError, UnexplainedFailure } from '../core/errors.ts';
-import type { Delivery } from '../invocation/delivery.ts';
-import type { SqsRecord } from '../message/record.ts';
+import { ConfigurationError, UnexplainedFailure } from '../../core/errors.ts';
+import type { Delivery } from '../../invocation/delivery.ts';
+import type { SqsRecord } from '../../message/record.ts';
 
 /** A message that a handler was given, and its record as the handler has it. */
 interface Handled {

@@ -1,14 +1,14 @@
-import { ConfigurationError } from '../core/errors.ts';
-import type { SqsBatchResponse } from '../message/record.ts';
-import { refuseUnquotedBodies } from '../middy/event-normalizer.ts';
-import { explainEnvelopeError } from '../middy/powertools-parser.ts';
+import { ConfigurationError } from '../../core/errors.ts';
+import type { SqsBatchResponse } from '../../message/record.ts';
+import { refuseUnquotedBodies } from '../../middy/event-normalizer.ts';
+import { explainEnvelopeError } from '../../middy/powertools-parser.ts';
 import {
   guardResponse,
   isTimeoutOfMiddy,
   type MiddlewareRequest,
   type ResponseGuard,
-} from '../middy/response-guard.ts';
-import { type Consumer, recordsOf } from './event.ts';
+} from '../../middy/response-guard.ts';
+import { type Consumer, recordsOf } from '../event.ts';
 import { WholeEvent } from './whole-event.ts';
 
 /** The middleware under a handler that takes its event whole: claims before it, settles by what it answered. */

@@ -1,7 +1,7 @@
-import type { Attempt } from '../api/attempt.ts';
-import { ConfigurationError } from '../core/errors.ts';
-import { processWide } from '../core/process-wide.ts';
-import type { SqsRecord } from '../message/record.ts';
+import type { Attempt } from '../../api/attempt.ts';
+import { ConfigurationError } from '../../core/errors.ts';
+import { processWide } from '../../core/process-wide.ts';
+import type { SqsRecord } from '../../message/record.ts';
 
 /** An attempt that waits for the end of a whole-event handler. */
 interface Running {

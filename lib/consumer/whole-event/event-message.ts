@@ -1,24 +1,24 @@
-import type { Attempt } from '../api/attempt.ts';
-import { endIsUnknown, mayHaveKilled } from '../claim/decide.ts';
-import type { OpenAttempt } from '../handle/open-attempt.ts';
+import type { Attempt } from '../../api/attempt.ts';
+import { endIsUnknown, mayHaveKilled } from '../../claim/decide.ts';
+import type { OpenAttempt } from '../../handle/open-attempt.ts';
 import {
   type Claimed,
   type Delivery,
   type Ending,
   type ReadDelivery,
   returned,
-} from '../invocation/delivery.ts';
-import type { SqsRecord } from '../message/record.ts';
-import { isLastRedelivery } from '../settle/dead-letter.ts';
-import { type Blame, failAttempt, settleAttempt } from '../settle/end.ts';
-import { giveBackUnstarted, unstarted } from '../settle/give-back.ts';
-import { keepResultOf, notKept } from '../settle/result.ts';
+} from '../../invocation/delivery.ts';
+import type { SqsRecord } from '../../message/record.ts';
+import { isLastRedelivery } from '../../settle/dead-letter.ts';
+import { type Blame, failAttempt, settleAttempt } from '../../settle/end.ts';
+import { giveBackUnstarted, unstarted } from '../../settle/give-back.ts';
+import { keepResultOf, notKept } from '../../settle/result.ts';
+import { dedupeInBatch } from '../batch-duplicates.ts';
+import { claimThenRun, type Run } from '../claim-then-run.ts';
+import { readInAttempt, resolveKey } from '../resolve-key.ts';
+import { runAttempt } from '../run-attempt.ts';
 import { rememberAttempt } from './attempt-for.ts';
-import { dedupeInBatch } from './batch-duplicates.ts';
-import { claimThenRun, type Run } from './claim-then-run.ts';
-import { readInAttempt, resolveKey } from './resolve-key.ts';
 import { type Done, done, type Result, unknownValue } from './results.ts';
-import { runAttempt } from './run-attempt.ts';
 
 /** Where a message is paused, or how it ended. `repeats`: it has the key of an earlier message and waits for that one. */
 export type Stage = 'read' | 'claimed' | 'handler' | 'repeats' | Ending['status'];
