@@ -1,5 +1,5 @@
 import { App } from 'aws-cdk-lib';
-import { ShopStack } from '../../infra/shop-stack.ts';
+import { ShopStack } from '../../infra/example/shop-stack.ts';
 import { plainAlarms, tell } from './stack.ts';
 
 const app = new App();

@@ -5,8 +5,8 @@ import { PolicyDocument, ServicePrincipal } from 'aws-cdk-lib/aws-iam';
 import { Alias, Key } from 'aws-cdk-lib/aws-kms';
 import { type CfnTopic, CfnTopicPolicy, type ITopic, Topic, TopicPolicy } from 'aws-cdk-lib/aws-sns';
 import { expect, it } from 'vitest';
+import { ShopStack } from '../../infra/example/shop-stack.ts';
 import { IdempotentReceiver } from '../../infra/idempotent-receiver.ts';
-import { ShopStack } from '../../infra/shop-stack.ts';
 import { consumerIn, inlineFunction, newStack, warnings } from './stack.ts';
 
 /** The statements for CloudWatch in the stack's topic and key policies. */

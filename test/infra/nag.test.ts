@@ -5,9 +5,9 @@ import { Queue } from 'aws-cdk-lib/aws-sqs';
 import { AwsSolutionsChecks } from 'cdk-nag';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { ClaimTable } from '../../infra/claim-table.ts';
+import { ShopStack } from '../../infra/example/shop-stack.ts';
 import { IdempotentConsumer } from '../../infra/idempotent-consumer.ts';
 import { IdempotentReceiver } from '../../infra/idempotent-receiver.ts';
-import { ShopStack } from '../../infra/shop-stack.ts';
 
 /** An app under cdk-nag's AWS Solutions pack and CDK's own rules, without bundling its functions. */
 function watchedApp(): App {

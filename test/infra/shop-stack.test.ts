@@ -1,7 +1,7 @@
 import { App } from 'aws-cdk-lib';
 import { Annotations, Match, Template } from 'aws-cdk-lib/assertions';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { ShopStack } from '../../infra/shop-stack.ts';
+import { ShopStack } from '../../infra/example/shop-stack.ts';
 import { statementsOf } from './stack.ts';
 
 let stack: ShopStack;

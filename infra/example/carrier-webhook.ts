@@ -2,8 +2,8 @@ import type { BundlingOptions } from 'aws-cdk-lib/aws-lambda-nodejs';
 import type { ITopic } from 'aws-cdk-lib/aws-sns';
 import { Queue } from 'aws-cdk-lib/aws-sqs';
 import { Construct } from 'constructs';
-import type { IClaimTable } from './claim-table.ts';
-import { IdempotentReceiver } from './idempotent-receiver.ts';
+import type { IClaimTable } from '../claim-table.ts';
+import { IdempotentReceiver } from '../idempotent-receiver.ts';
 
 export interface CarrierWebhookProps {
   readonly claimTable: IClaimTable;

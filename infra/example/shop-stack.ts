@@ -4,9 +4,9 @@ import type { BundlingOptions } from 'aws-cdk-lib/aws-lambda-nodejs';
 import { Topic } from 'aws-cdk-lib/aws-sns';
 import { EmailSubscription } from 'aws-cdk-lib/aws-sns-subscriptions';
 import type { Construct } from 'constructs';
+import { ClaimTable } from '../claim-table.ts';
+import { IdempotentConsumer } from '../idempotent-consumer.ts';
 import { CarrierWebhook } from './carrier-webhook.ts';
-import { ClaimTable } from './claim-table.ts';
-import { IdempotentConsumer } from './idempotent-consumer.ts';
 
 export interface ShopStackProps extends StackProps {
   /** Where the payment gateway answers. */
