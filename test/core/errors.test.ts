@@ -119,7 +119,10 @@ describe('an error of ours', () => {
     beforeAll(async () => {
       const resolveDir = fileURLToPath(new URL('../../lib/core', import.meta.url));
       await build({
-        stdin: { contents: "export * from './errors.ts'; export * from './thrown.ts';", resolveDir },
+        stdin: {
+          contents: "export * from './errors.ts'; export * from '../foreign-errors/thrown.ts';",
+          resolveDir,
+        },
         outfile: file,
         bundle: true,
         minify: true,

@@ -31,6 +31,8 @@ test('lint refuses exactly the imports that do not go down the map, types includ
     '--max-diagnostics=none',
   ];
   const { stdout, status } = spawnSync(process.execPath, args, { cwd, encoding: 'utf8' });
-  const refused = [...stdout.matchAll(/noRestrictedImports.*?(lib\/\w+\/\w+\.ts)/g)].map(([, file]) => file);
+  const refused = [...stdout.matchAll(/noRestrictedImports.*?(lib\/[\w-]+\/[\w-]+\.ts)/g)].map(
+    ([, file]) => file,
+  );
   expect([status, refused.sort()]).toEqual([1, forbidden.sort()]);
 });
