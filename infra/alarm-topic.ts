@@ -4,6 +4,7 @@ import { CfnTopic, CfnTopicInlinePolicy, CfnTopicPolicy, type ITopic } from 'aws
 import type { IConstruct } from 'constructs';
 import { runAtSynth, warn } from './at-synth.ts';
 import { known, resourceOf } from './checks/settings.ts';
+import { isCfn } from './older-cdk.ts';
 
 const cloudWatch = 'cloudwatch.amazonaws.com';
 
@@ -41,7 +42,7 @@ function grantPublish(stack: Stack, topic: ITopic): string | undefined {
       return `has a policy in plain JSON, which the construct does not change; ${check}`;
     }
   }
-  if (resourceOf(topic, CfnTopic.isCfnTopic) === undefined) {
+  if (resourceOf(topic, isCfn(CfnTopic)) === undefined) {
     return `is not part of this app; ${check}. If it is encrypted, its key must allow CloudWatch too`;
   }
   const needsPolicy = documents.length === 0 && differ(topic.env.account, stack.account);
@@ -49,7 +50,7 @@ function grantPublish(stack: Stack, topic: ITopic): string | undefined {
 }
 
 function policiesOf(topic: ITopic): unknown[] {
-  const resource = resourceOf(topic, CfnTopic.isCfnTopic);
+  const resource = resourceOf(topic, isCfn(CfnTopic));
   const isTopic = (arn: string) => [topic.topicArn, resource?.ref, resource?.attrTopicArn].includes(arn);
   return topic.node.root.node.findAll().flatMap((child) => {
     const isAttached =
@@ -61,7 +62,7 @@ function policiesOf(topic: ITopic): unknown[] {
 
 /** @returns what is left for the user to do */
 function grantKey(stack: Stack, topic: ITopic): string | undefined {
-  const keyId = resourceOf(topic, CfnTopic.isCfnTopic)?.kmsMasterKeyId ?? topic.masterKey?.keyArn;
+  const keyId = resourceOf(topic, isCfn(CfnTopic))?.kmsMasterKeyId ?? topic.masterKey?.keyArn;
   if (keyId === undefined) return undefined;
   if (keyId.endsWith('alias/aws/sns')) {
     return 'is encrypted with alias/aws/sns, which CloudWatch cannot use, so no alarm arrives; give it a key of your own';

@@ -1,5 +1,7 @@
-import { AspectPriority, Aspects, Validations } from 'aws-cdk-lib';
+// A named import that a CDK lacks would fail before its version is checked.
+import * as cdk from 'aws-cdk-lib';
 import type { IConstruct } from 'constructs';
+import { validationsOf } from './older-cdk.ts';
 
 /** Runs once the app is built, so that it does not matter in which order the user wrote it. */
 export function runAtSynth(scope: IConstruct, run: () => void): void {
@@ -7,10 +9,13 @@ export function runAtSynth(scope: IConstruct, run: () => void): void {
     if (node === scope) run();
   };
   // After an aspect of a later priority, the CDK would refuse tags that the user's own aspects add.
-  Aspects.of(scope).add({ visit }, { priority: AspectPriority.MUTATING });
+  cdk.Aspects.of(scope).add({ visit }, { priority: cdk.AspectPriority.MUTATING });
 }
 
 /** Adds a warning that can be acknowledged as `sqs-once:<id>`. Without a message it does nothing. */
 export function warn(scope: IConstruct, id: string, message: string | undefined): void {
-  if (message !== undefined) Validations.of(scope).addWarning(`sqs-once:${id}`, message);
+  if (message === undefined) return;
+  const validations = validationsOf(scope);
+  if (validations.addWarning) validations.addWarning(`sqs-once:${id}`, message);
+  else cdk.Annotations.of(scope).addWarningV2(`sqs-once:${id}`, message);
 }

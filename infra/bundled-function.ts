@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import { Duration, type RemovalPolicy } from 'aws-cdk-lib';
 import type { ISecurityGroup, IVpc, SubnetSelection, Vpc } from 'aws-cdk-lib/aws-ec2';
 import { ManagedPolicy, Role, ServicePrincipal } from 'aws-cdk-lib/aws-iam';
-import { Architecture, Runtime } from 'aws-cdk-lib/aws-lambda';
+import { Architecture, type Runtime } from 'aws-cdk-lib/aws-lambda';
 import {
   type BundlingOptions,
   NodejsFunction,
@@ -11,6 +11,7 @@ import {
 } from 'aws-cdk-lib/aws-lambda-nodejs';
 import { type ILogGroup, LogGroup, RetentionDays } from 'aws-cdk-lib/aws-logs';
 import type { Construct } from 'constructs';
+import { nodejs24 } from './older-cdk.ts';
 
 /** The function, where it is made from `entry`. */
 export interface BundledFunctionProps {
@@ -119,7 +120,7 @@ export function bundledFunction(
     role.addManagedPolicy(
       ManagedPolicy.fromAwsManagedPolicyName('service-role/AWSLambdaVPCAccessExecutionRole'),
     );
-  const runtime = props.runtime ?? Runtime.NODEJS_24_X;
+  const runtime = props.runtime ?? nodejs24;
   return new NodejsFunction(scope, id, {
     ...functionProps,
     entry: resolve(entry),

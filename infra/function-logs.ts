@@ -2,6 +2,7 @@ import { Stack } from 'aws-cdk-lib';
 import type { CfnFunction, IFunction } from 'aws-cdk-lib/aws-lambda';
 import { CfnLogGroup, type ILogGroup, LogGroup, LogGroupClass } from 'aws-cdk-lib/aws-logs';
 import { functionBehind, functionResource, resourceOf } from './checks/settings.ts';
+import { isCfn } from './older-cdk.ts';
 
 /** A function, and its log group if the user named it. */
 export interface LogSource {
@@ -29,7 +30,7 @@ export function filterableLogGroup(
         "the function's log group was not found in this app; give it as logGroup (LogGroup.fromLogGroupName imports one that exists), or turn metrics on",
     };
   }
-  const logClass = resourceOf(logGroup, CfnLogGroup.isCfnLogGroup)?.logGroupClass ?? LogGroupClass.STANDARD;
+  const logClass = resourceOf(logGroup, isCfn(CfnLogGroup))?.logGroupClass ?? LogGroupClass.STANDARD;
   if (logClass === LogGroupClass.STANDARD) return { logGroup };
   return { whyNot: `a log group of the class ${logClass} has no metric filters; use the class STANDARD` };
 }
@@ -60,7 +61,7 @@ function logGroupWithDefaultName(fn: IFunction): ILogGroup | undefined {
     .findAll()
     .filter((child) => child instanceof LogGroup)
     .find((group) => {
-      const resource = resourceOf(group, CfnLogGroup.isCfnLogGroup);
+      const resource = resourceOf(group, isCfn(CfnLogGroup));
       return names.includes(resource?.logGroupName ?? '') && resource?.cfnOptions.condition === undefined;
     });
 }

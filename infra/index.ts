@@ -1,3 +1,5 @@
+import './checks/cdk-version.ts';
+
 export type { BundledFunctionProps } from './bundled-function.ts';
 export type { AnyTable } from './checks/refuse-table.ts';
 export {

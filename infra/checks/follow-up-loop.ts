@@ -1,4 +1,3 @@
-import { RecursiveLoop } from 'aws-cdk-lib/aws-lambda';
 import type { IQueue } from 'aws-cdk-lib/aws-sqs';
 import { processWide } from '../../lib/core/process-wide.ts';
 import { runAtSynth, warn } from '../at-synth.ts';
@@ -12,7 +11,7 @@ const targets = processWide('follow-up targets', () => new WeakMap<IQueue, reado
 export function warnIfLoop(consumer: ConsumerParts, target: IQueue): void {
   targets.set(consumer.queue, [...(targets.get(consumer.queue) ?? []), target]);
   runAtSynth(consumer, () => {
-    const isAllowed = functionResource(consumer.function)?.recursiveLoop === RecursiveLoop.ALLOW;
+    const isAllowed = functionResource(consumer.function)?.recursiveLoop === 'Allow';
     if (isAllowed || !leadsTo(target, consumer.queue)) return;
     warn(
       consumer,

@@ -3,6 +3,7 @@ import { CfnRoute, CfnVPCEndpoint, type ISubnet, type IVpc, Subnet } from 'aws-c
 import type { IFunction } from 'aws-cdk-lib/aws-lambda';
 import type { IConstruct } from 'constructs';
 import { runAtSynth, warn } from '../at-synth.ts';
+import { isCfn } from '../older-cdk.ts';
 import { functionResource } from './settings.ts';
 
 const services = {
@@ -52,7 +53,7 @@ function hasDefaultRoute(app: readonly IConstruct[], vpc: IVpc, subnet: ISubnet)
   // The routes of an imported subnet cannot be seen, only its type.
   if (!(subnet instanceof Subnet)) return vpc.privateSubnets.includes(subnet);
   return app
-    .filter(CfnRoute.isCfnRoute)
+    .filter(isCfn(CfnRoute))
     .some(
       (route) =>
         route.routeTableId === subnet.routeTable.routeTableId && route.destinationCidrBlock === '0.0.0.0/0',
@@ -60,7 +61,7 @@ function hasDefaultRoute(app: readonly IConstruct[], vpc: IVpc, subnet: ISubnet)
 }
 
 function hasEndpoint(app: readonly IConstruct[], vpc: IVpc, subnet: ISubnet, service: Service): boolean {
-  return app.filter(CfnVPCEndpoint.isCfnVPCEndpoint).some((endpoint) => {
+  return app.filter(isCfn(CfnVPCEndpoint)).some((endpoint) => {
     // Text, or an Fn::Join around the Region.
     const name = JSON.stringify(Stack.of(endpoint).resolve(endpoint.serviceName ?? ''));
     if (endpoint.vpcId !== vpc.vpcId || !name.includes(`.${service.toLowerCase()}"`)) return false;

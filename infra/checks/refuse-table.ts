@@ -1,6 +1,8 @@
-import { Stack, Validations } from 'aws-cdk-lib';
+import { Stack } from 'aws-cdk-lib';
 import { CfnGlobalTable, CfnTable, type ITable, type Table, type TableV2 } from 'aws-cdk-lib/aws-dynamodb';
 import type { Construct } from 'constructs';
+import { warn } from '../at-synth.ts';
+import { isCfn } from '../older-cdk.ts';
 import { resourceOf } from './settings.ts';
 
 /**
@@ -23,8 +25,9 @@ export interface TableShape {
 export function watchClaimTable(scope: Construct, table: AnyTable): void {
   const resource = resourceOf(table, isTable);
   if (resource === undefined) {
-    Validations.of(scope).addWarning(
-      'sqs-once:foreignClaimTable',
+    warn(
+      scope,
+      'foreignClaimTable',
       `the claim table ${table.node.path} is not part of this app: check that its partition key is claim (a string), ` +
         'that it has no sort key, that its TTL attribute is expiresAt and that it is not replicated to other Regions',
     );
@@ -80,7 +83,7 @@ function shapeOf(resource: CfnTable | CfnGlobalTable): TableShape {
     partitionKeyType: text(definition?.attributeType),
     hasSortKey: keys.some(({ keyType }) => keyType === 'RANGE'),
     timeToLive: timeToLiveOf(Stack.of(resource).resolve(resource.timeToLiveSpecification)),
-    replicas: CfnGlobalTable.isCfnGlobalTable(resource) ? list(resource.replicas).length : 1,
+    replicas: isCfn(CfnGlobalTable)(resource) ? list(resource.replicas).length : 1,
   };
 }
 
@@ -98,5 +101,5 @@ function text(value: unknown): string | undefined {
 }
 
 function isTable(child: unknown): child is CfnTable | CfnGlobalTable {
-  return CfnTable.isCfnTable(child) || CfnGlobalTable.isCfnGlobalTable(child);
+  return isCfn(CfnTable)(child) || isCfn(CfnGlobalTable)(child);
 }

@@ -2,6 +2,7 @@ import { type CfnResource, type Duration, Stack, Token } from 'aws-cdk-lib';
 import * as lambda from 'aws-cdk-lib/aws-lambda';
 import { CfnQueue, type IQueue } from 'aws-cdk-lib/aws-sqs';
 import type { IConstruct } from 'constructs';
+import { isCfn } from '../older-cdk.ts';
 
 /**
  * The CloudFormation resource under a construct, if it is one we can see. Checks read it and not the props,
@@ -59,7 +60,7 @@ export function functionBehind(fn: lambda.IFunction): lambda.Function | undefine
 
 export function functionResource(fn: lambda.IFunction): lambda.CfnFunction | undefined {
   const behind = functionBehind(fn);
-  return behind && resourceOf(behind, lambda.CfnFunction.isCfnFunction);
+  return behind && resourceOf(behind, isCfn(lambda.CfnFunction));
 }
 
 export function functionSettings(fn: lambda.IFunction): FunctionSettings | undefined {
@@ -106,7 +107,7 @@ const sqsDefaults = { retentionSeconds: 345_600, visibilityTimeoutSeconds: 30, d
 
 /** The settings of a queue in this app, or undefined for one outside it. */
 export function queueSettings(queue: IQueue): QueueSettings | undefined {
-  const resource = resourceOf(queue, CfnQueue.isCfnQueue);
+  const resource = resourceOf(queue, isCfn(CfnQueue));
   if (resource === undefined) return undefined;
   const known = (value: unknown, otherwise: number): number | undefined =>
     value === undefined ? otherwise : knownNumber(resource, value);

@@ -7,6 +7,7 @@ import { Construct } from 'constructs';
 import { describe, expect, it } from 'vitest';
 import { ClaimTable } from '../../infra/claim-table.ts';
 import { IdempotentConsumer } from '../../infra/idempotent-consumer.ts';
+import { isCfn } from '../../infra/older-cdk.ts';
 import { consumerIn, inlineFunction, newStack, templateOf } from './stack.ts';
 
 const day = 86_400;
@@ -149,7 +150,7 @@ describe('the environment', () => {
     const { queue, deadLetterQueue } = consumerIn(stack);
     const raw = queue.node.defaultChild;
     const rawDeadLetter = deadLetterQueue.node.defaultChild;
-    if (!CfnQueue.isCfnQueue(raw) || !CfnQueue.isCfnQueue(rawDeadLetter)) throw new Error('no queues');
+    if (!isCfn(CfnQueue)(raw) || !isCfn(CfnQueue)(rawDeadLetter)) throw new Error('no queues');
     rawDeadLetter.messageRetentionPeriod = 8 * day;
     raw.redrivePolicy = { deadLetterTargetArn: deadLetterQueue.queueArn, maxReceiveCount: 77 };
     expect(environment(Template.fromStack(stack))).toMatchObject({

@@ -10,6 +10,7 @@ import { ConsumerAlarms } from '../../infra/consumer-alarms.ts';
 import type { IdempotentConsumerProps } from '../../infra/consumer-props.ts';
 import { IdempotentConsumer } from '../../infra/idempotent-consumer.ts';
 import { IdempotentReceiver } from '../../infra/idempotent-receiver.ts';
+import { isCfn } from '../../infra/older-cdk.ts';
 import { ReceiverAlarms } from '../../infra/receiver-alarms.ts';
 import { consumerIn, inlineFunction, newStack, refusal, templateOf } from './stack.ts';
 
@@ -360,7 +361,7 @@ describe('synth fails when', () => {
   it('something changes the queue after the construct was made', () => {
     const message = refusal((stack) => {
       const raw = consumerIn(stack).queue.node.defaultChild;
-      if (!CfnQueue.isCfnQueue(raw)) throw new Error('no queue');
+      if (!isCfn(CfnQueue)(raw)) throw new Error('no queue');
       raw.visibilityTimeout = 5;
     });
     expect(message).toContain('the visibility timeout is 5 s; give at least 18 s');

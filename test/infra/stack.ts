@@ -1,9 +1,10 @@
 import { App, Stack } from 'aws-cdk-lib';
 import { Annotations, Match, Template } from 'aws-cdk-lib/assertions';
-import { Code, type FunctionProps, Function as LambdaFunction, Runtime } from 'aws-cdk-lib/aws-lambda';
+import { Code, type FunctionProps, Function as LambdaFunction } from 'aws-cdk-lib/aws-lambda';
 import type { Construct } from 'constructs';
 import type { IdempotentConsumerProps } from '../../infra/consumer-props.ts';
 import { IdempotentConsumer } from '../../infra/idempotent-consumer.ts';
+import { nodejs24 } from '../../infra/older-cdk.ts';
 
 // CDK's own check of whole templates costs most of the time here; test/infra/nag.test.ts has it on.
 process.env.CDK_VALIDATION = 'false';
@@ -23,7 +24,7 @@ export const entry = 'test/infra/handlers/pay.ts';
 /** A function with nothing to bundle, because bundling is what makes such tests slow. */
 export function inlineFunction(scope: Construct, props: Partial<FunctionProps> = {}): LambdaFunction {
   return new LambdaFunction(scope, 'Work', {
-    runtime: Runtime.NODEJS_24_X,
+    runtime: nodejs24,
     handler: 'index.handler',
     code: Code.fromInline('exports.handler = async () => {};'),
     ...props,

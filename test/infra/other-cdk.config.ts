@@ -1,0 +1,27 @@
+// Runs the tests of the constructs with the CDK that is installed in the folder `CDK_PROJECT`.
+import { createRequire } from 'node:module';
+import { resolve } from 'node:path';
+import { defineConfig } from 'vitest/config';
+
+const { CDK_PROJECT: project } = process.env;
+if (project === undefined)
+  throw new Error('set CDK_PROJECT to a folder with aws-cdk-lib and constructs installed');
+const inProject = createRequire(resolve(project, 'package.json'));
+
+export default defineConfig({
+  plugins: [
+    {
+      name: 'other-cdk',
+      enforce: 'pre',
+      resolveId: (id) => (/^(aws-cdk-lib|constructs)(\/|$)/.test(id) ? inProject.resolve(id) : undefined),
+    },
+  ],
+  test: {
+    include: ['test/infra/*.test.ts', 'test/release/constructs.test.ts'],
+    // cdk-nag and the example app need today's CDK.
+    exclude: ['test/infra/{nag,shop-stack}.test.ts'],
+    setupFiles: ['test/support/seed.ts'],
+    isolate: false,
+    testTimeout: 120_000,
+  },
+});
