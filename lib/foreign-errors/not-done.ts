@@ -1,0 +1,96 @@
+// The evidence on which an `atMostOnce` step runs again. A wrong "no" asks a person, and a wrong "yes" repeats work.
+import { type Cause, clientsOf, matches, valuesAt } from './clients.ts';
+import { httpStatusesOf, retryAfterOf, smtpReplyOf } from './reply.ts';
+import { isNamed } from './thrown.ts';
+
+type Evidence = 'not-done' | 'maybe-done' | 'none';
+
+/** Ends a circle of causes. */
+const mostVisits = 100;
+
+/**
+ * Whether an error proves that the provider did not do the work: no connection was made, the provider refused, or the
+ * work itself says so. Every cause has to agree, and no error text counts as proof. Never throws.
+ */
+export function provesNotDone(thrown: unknown): boolean {
+  let visits = 0;
+  const weigh = (error: unknown): Evidence => {
+    if (typeof error !== 'object' || error === null) return 'none';
+    visits += 1;
+    const cause = error as Cause;
+    if (visits > mostVisits || followsEarlierRequest(cause)) return 'maybe-done';
+    const behind = directCausesOf(cause);
+    if (isNamed(cause, 'RetryLaterError') || isNamed(cause, 'PoisonMessageError'))
+      return behind.every((next) => weigh(next) === 'not-done') ? 'not-done' : 'maybe-done';
+    const own = ownEvidence(cause, behind);
+    if (own === 'maybe-done') return own;
+    // Beside a refusal, plain data is its explanation, as in `errors: [{ field: 'zip' }]`.
+    const others = behind.map((next) => {
+      const evidence = weigh(next);
+      return evidence === 'none' && !('stack' in Object(next)) ? own : evidence;
+    });
+    const [agreed = 'none', disagreement] = new Set(own === 'none' ? others : [own, ...others]);
+    return disagreement === undefined ? agreed : 'maybe-done';
+  };
+  try {
+    return weigh(thrown) === 'not-done';
+  } catch {
+    // A getter threw, and may have hidden a doubt.
+    return false;
+  }
+}
+
+function directCausesOf(error: Cause): readonly unknown[] {
+  const all = [
+    error.cause,
+    ...(Array.isArray(error.errors) ? error.errors : []),
+    ...valuesAt(error, 'causes'),
+  ];
+  return [...new Set(all)].filter((cause) => cause !== undefined && cause !== null);
+}
+
+/** POST ─▶ booked, 303 ─▶ GET ─▶ 404. The error tells only of the last request. */
+function followsEarlierRequest(cause: Cause): boolean {
+  const count = (value: unknown) => (Array.isArray(value) ? value.length : Number(value));
+  return (
+    valuesAt(cause, 'earlierRequests').some((value) => count(value) > 0) ||
+    valuesAt(cause, 'requestCounts').some((value) => count(value) > 1) ||
+    clientsOf(cause).some(({ retried }) => matches(retried, cause.message))
+  );
+}
+
+/** Codes that arise only before a request can leave. `EHOSTUNREACH` and `ETIMEDOUT` also end an open connection. */
+const unconnected =
+  /^(ECONNREFUSED|ENOTFOUND|EAI_AGAIN|UND_ERR_CONNECT_TIMEOUT|CERT_HAS_EXPIRED|ERR_TLS_CERT_ALTNAME_INVALID|DEPTH_ZERO_SELF_SIGNED_CERT|SELF_SIGNED_CERT_IN_CHAIN|UNABLE_TO_(VERIFY_LEAF_SIGNATURE|GET_ISSUER_CERT_LOCALLY))$/;
+
+const interrupted =
+  /(Abort|Timeout|FencedOut|StepUnknown|StepUsage)Error$|^(ECONN(RESET|ABORTED|ECTION)|EPIPE|ETIMEDOUT|ERR_CANCELED|UND_ERR_SOCKET)$/;
+
+function ownEvidence(cause: Cause, behind: readonly unknown[]): Evidence {
+  const { syscall, name, code } = cause;
+  const statuses = httpStatusesOf(cause);
+  if (!statuses.every((status) => isRefusal(status, cause))) return 'maybe-done';
+  if (syscall !== undefined)
+    return matches(/^(connect|getaddrinfo|queryA(aaa)?)$/, syscall) ? 'not-done' : 'maybe-done';
+  if (matches(unconnected, code)) return 'not-done';
+  // Clients copy the code of their cause, which knows in which call it arose.
+  const isCopied = behind.some((next) => Object(next).code === code);
+  if (matches(interrupted, name) || (!isCopied && matches(interrupted, code))) return 'maybe-done';
+  const isRefused = statuses.length > 0 || isThrottled(cause) || (smtpReplyOf(cause) ?? 0) >= 400;
+  return isRefused ? 'not-done' : 'none';
+}
+
+/** A timeout, a conflict with a request that still runs, and a caller that left. */
+const openStatuses = [408, 409, 499];
+
+function isRefusal(status: number, cause: Cause): boolean {
+  // Heroku's router sends a bare 503 while the work goes on.
+  if (status === 503) return retryAfterOf(cause) !== undefined || isThrottled(cause);
+  return status >= 400 && status < 500 && !openStatuses.includes(status);
+}
+
+function isThrottled(cause: Cause): boolean {
+  return clientsOf(cause).some(
+    ({ throttled }) => matches(throttled, cause.name) || matches(throttled, cause.code),
+  );
+}
