@@ -1,9 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { isMainThread } from 'node:worker_threads';
 import { whenOver } from '../core/clock.ts';
 import { processWide } from '../core/process-wide.ts';
 import { type GateInvocation, type Leave, limitPlace, type Mode, type Place } from './place.ts';
-import { hasFakeTimers, type Locks, waitForThreads } from './thread-locks.ts';
 
 /**
  * A readers-writer lock around user code. Most attempts run beside each other. An attempt after a crash runs alone: if
@@ -13,7 +11,8 @@ import { hasFakeTimers, type Locks, waitForThreads } from './thread-locks.ts';
  *                           ├─ all done ─▶ alone ─▶ done ─▶ all that wait to run beside each other ─▶ alone …
  *   alone waits, newcomers wait behind it ─┘
  *
- * The gate belongs to the process, not to an invocation: a crash takes everything in the process with it.
+ * The gate belongs to the process, not to an invocation: a crash takes everything in the process with it. Each worker
+ * thread has its own, though. A thread that loops for ever could not release a shared lock, and would stop all others.
  */
 export interface Gate {
   /** Takes a place and returns how to leave it, or `undefined` if the invocation's time ran out first. */
@@ -25,14 +24,12 @@ export interface Gate {
   inside<Result>(userCode: () => Result): Result;
 }
 
-/** A gate for one thread, or with `locks` for all threads of the process. */
-export function createGate(locks?: Locks): Gate {
+export function createGate(): Gate {
   const within = new AsyncLocalStorage<true>();
   const running: Record<Mode, Set<Place>> = { beside: new Set(), alone: new Set() };
   /** Those that wait, in order. */
   const waiting: Record<Mode, (() => void)[]> = { beside: [], alone: [] };
 
-  const usableLocks = () => (locks && !hasFakeTimers() ? locks : undefined);
   const hasWaiters = () => waiting.alone.length + waiting.beside.length > 0;
   const isFree = (mode: Mode) => running.alone.size === 0 && (mode === 'beside' || running.beside.size === 0);
 
@@ -48,25 +45,23 @@ export function createGate(locks?: Locks): Gate {
 
   /** Most places are left before anybody waits for them, and need no timer. */
   function limitPlaces(): void {
-    if (!usableLocks() && hasWaiters())
-      for (const place of [...running.beside, ...running.alone]) limitPlace(place);
+    if (hasWaiters()) for (const place of [...running.beside, ...running.alone]) limitPlace(place);
   }
 
-  function take(mode: Mode, { settings }: GateInvocation): Place {
+  function take(mode: Mode, { settings }: GateInvocation): Leave {
     const place: Place = {
       ambient: settings.store.ambient,
       leave() {
         if (!running[mode].delete(place)) return;
         place.cancelLimit?.();
-        place.onLeft?.();
         if (hasWaiters()) admitNext(mode);
       },
     };
     running[mode].add(place);
-    return place;
+    return place.leave;
   }
 
-  function waitFor(mode: Mode, invocation: GateInvocation): Promise<Place | undefined> {
+  function waitFor(mode: Mode, invocation: GateInvocation): Promise<Leave | undefined> {
     return new Promise((resolve) => {
       const admit = () => {
         cancelGiveUp();
@@ -82,28 +77,14 @@ export function createGate(locks?: Locks): Gate {
     });
   }
 
-  async function enterLater(
-    turn: Place | Promise<Place | undefined>,
-    mode: Mode,
-    invocation: GateInvocation,
-  ) {
-    const place = await turn;
-    const shared = usableLocks();
-    return place && shared ? waitForThreads(shared, mode, invocation, place) : place?.leave;
-  }
-
   return {
     inside: (userCode) => within.run(true, userCode),
     enter(mode, invocation) {
       if (within.getStore()) return () => {};
-      const place = waiting.alone.length === 0 && isFree(mode) ? take(mode, invocation) : undefined;
-      if (place && !usableLocks()) return place.leave;
-      return enterLater(place ?? waitFor(mode, invocation), mode, invocation);
+      return waiting.alone.length === 0 && isFree(mode) ? take(mode, invocation) : waitFor(mode, invocation);
     },
   };
 }
 
-/** The gate of this process. */
-export const processGate = processWide('gate', () =>
-  createGate(isMainThread ? undefined : (navigator as { locks?: Locks }).locks),
-);
+/** The gate of this process, or of this worker thread. */
+export const processGate = processWide('gate', createGate);

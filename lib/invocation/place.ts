@@ -20,8 +20,6 @@ export interface Place {
   readonly leave: Leave;
   /** Cancels the timer of {@link limitPlace}. */
   cancelLimit?: () => void;
-  /** Releases the lock between threads, if the place holds it. */
-  onLeft?: () => void;
 }
 
 /** Leaves the place automatically after {@link longestPlaceMillis}. */

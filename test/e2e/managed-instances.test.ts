@@ -1,6 +1,6 @@
 /**
  * L15 and L9 on Lambda Managed Instances, where worker threads share a process and invocations share a thread: nothing of
- * one is seen by another, and a crash is charged to the message that caused it.
+ * one is seen by another, and a crash is charged to the message that caused it, as far as its thread goes.
  */
 import { describe, expect, test } from 'vitest';
 import { runOrders } from './managed-instances/environment.ts';
@@ -24,14 +24,14 @@ test('nothing crosses: each order is captured once, whichever threads and invoca
 
 describe('an order that ends', () => {
   test.each([
-    ['the process', 'kills the process', 2],
-    ['its thread', 'ends its thread', 0],
+    ['the process', 'kills the process', 1, 2],
+    ['its thread', 'ends its thread', 3, 0],
   ] as const)(
     '%s is parked, and its neighbours are done',
-    async (_, trouble, instancesLost) => {
+    async (_, trouble, threads, instancesLost) => {
       const orders = ordersOf(12);
       const ended = await runOrders({
-        threads: 3,
+        threads,
         invocations: 2,
         // First in the queue, so that its neighbours are running when it ends them.
         orders: [{ orderId: 'killer', trouble }, ...orders],

@@ -7,8 +7,6 @@ import type { Message } from '../../lib/api/options.ts';
 import { consumeOnce, idempotentConsumer } from '../../lib/consumer/consumer.ts';
 import { attemptFor } from '../../lib/consumer/whole-event/attempt-for.ts';
 import { createGate, type Gate } from '../../lib/invocation/gate.ts';
-import { longestPlaceMillis } from '../../lib/invocation/place.ts';
-import type { Locks } from '../../lib/invocation/thread-locks.ts';
 import type { SqsRecord } from '../../lib/message/record.ts';
 import { awsError } from '../support/faulty-table.ts';
 import { handClock, settled } from '../support/hand-clock.ts';
@@ -163,68 +161,7 @@ describe('the gate', () => {
     expect(log).toEqual(['b1', 'a gives up', 'b2']);
     leave?.();
   });
-
-  it('ends a place that hangs where another thread may wait for it', async () => {
-    const { clock, asking, held, locks } = otherThreads();
-    await createGate(locks).enter('beside', asking);
-    expect(held()).toEqual(['sqs-once: shared']);
-    await clock.pass(longestPlaceMillis);
-    expect(held()).toEqual([]);
-    expect(clock.timers).toBe(0);
-  });
-
-  it('counts the time of a place from when the other threads let it run', async () => {
-    const { clock, asking, held, locks, free } = otherThreads('sqs-once');
-    const gate = createGate(locks);
-    const alone = gate.enter('alone', asking);
-    const behind = gate.enter('beside', asking);
-    await clock.pass(longestPlaceMillis);
-    expect(held()).toEqual(['sqs-once door: exclusive']);
-    free();
-    await clock.pass(10);
-    await alone;
-    await clock.pass(longestPlaceMillis - 11);
-    expect(held()).toEqual(['sqs-once: exclusive']);
-    await clock.pass(11);
-    expect(held()).toEqual(['sqs-once: shared']);
-    (await behind)?.();
-    expect(clock.timers).toBe(0);
-  });
-
-  it('opens the door to others when its time is up before its turn', async () => {
-    const { clock, asking, held, locks, free } = otherThreads('sqs-once');
-    const outOfTime = clock.wait(50);
-    const alone = createGate(locks).enter('alone', { ...asking, outOfTime });
-    await clock.pass(49);
-    expect(held()).toEqual(['sqs-once door: exclusive']);
-    await clock.pass(1);
-    expect([await alone, held()]).toEqual([undefined, []]);
-    free();
-    await clock.pass(10);
-    expect([held(), clock.timers]).toEqual([[], 0]);
-  });
 });
-
-/** Locks as the threads of a process share them. Another thread has the one that is named until `free`. */
-function otherThreads(theirs?: string) {
-  const clock = handClock();
-  const names = new Map<string, string>(theirs === undefined ? [] : [[theirs, 'theirs']]);
-  const locks: Locks = {
-    async request(name, { mode }, whileHeld) {
-      if (names.has(name)) return void whileHeld(null);
-      names.set(name, mode);
-      await whileHeld({});
-      names.delete(name);
-    },
-  };
-  return {
-    clock,
-    locks,
-    asking: { outOfTime: new Promise<void>(() => {}), settings: { store: clock } },
-    held: () => [...names].filter(([, mode]) => mode !== 'theirs').map((held) => held.join(': ')),
-    free: () => names.delete(theirs ?? ''),
-  };
-}
 
 describe.each(middys)('a handler that takes its event whole, under %s', (_, middy) => {
   it('gets an abandoned message as its only record; its like come back apart, the rest at once, attempts and all', async () => {

@@ -1,23 +1,24 @@
-/**
- * L9 where worker threads share a process, as on Lambda Managed Instances: an attempt after one whose end is unknown runs
- * alone in its process.
- */
-import { execFileSync } from 'node:child_process';
-import { describe, expect, test } from 'vitest';
+/** L15 where worker threads share a process, as on Lambda Managed Instances. */
+import { once } from 'node:events';
+import { Worker } from 'node:worker_threads';
+import { expect, onTestFinished, test } from 'vitest';
 
-describe('what runs alone', () => {
-  const overlaps = (env: object) =>
-    Number(
-      execFileSync(process.execPath, [`${import.meta.dirname}/../e2e/managed-instances/neighbours.ts`], {
-        env: { ...process.env, ...env },
-      }),
-    );
+/** A thread that enters its gate, says so, and then blocks for ever. */
+function stuckThread(mode: string) {
+  const lib = new URL('../../lib/', import.meta.url);
+  const program = `
+    import { parentPort } from 'node:worker_threads';
+    import { processAmbient as ambient } from '${lib}core/clock.ts';
+    import { processGate } from '${lib}invocation/gate.ts';
+    await processGate.enter('${mode}', { outOfTime: new Promise(() => {}), settings: { store: { ambient } } });
+    parentPort.postMessage('entered');
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
+  `;
+  const thread = new Worker(new URL(`data:text/javascript,${encodeURIComponent(program)}`));
+  onTestFinished(async () => void (await thread.terminate()));
+  return once(thread, 'message');
+}
 
-  test('runs alone in its process, not only in its thread', () => {
-    expect(overlaps({})).toBe(0);
-  });
-
-  test('does not where threads cannot agree, as on Node.js 22', () => {
-    expect(overlaps({ WITHOUT_LOCKS: 'yes' })).toBeGreaterThan(0);
-  });
+test('a stuck thread stops no other, whether its message runs beside others or alone', async () => {
+  for (const mode of ['beside', 'alone', 'beside']) expect(await stuckThread(mode)).toEqual(['entered']);
 });

@@ -19,9 +19,6 @@ export interface PartDone {
 // What the product has to say of a deployment in which SQS fails is no news here.
 console.warn = () => {};
 
-// The engine has the threads of a process wait for each other. These have nothing to do with each other.
-Object.defineProperty(globalThis.navigator, 'locks', { value: undefined });
-
 const batched: Batched = { claims: 0, outcomes: 0 };
 const found = await search({
   ...(workerData as Part),
