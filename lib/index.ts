@@ -22,6 +22,7 @@ export {
   type LambdaHandler,
 } from './consumer/consumer.ts';
 export { attemptFor } from './consumer/whole-event/attempt-for.ts';
+export { type WrapHandlerOptions, wrapHandler } from './consumer/whole-event/wrap-handler.ts';
 export {
   ConfigurationError,
   EffectKeyExpiredError,

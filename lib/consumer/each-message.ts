@@ -8,6 +8,7 @@ import { dedupeInBatch } from './batch-duplicates.ts';
 import { claimThenRun, hasTimeFor } from './claim-then-run.ts';
 import { readInAttempt, resolveKey } from './resolve-key.ts';
 import { runAttempt } from './run-attempt.ts';
+import { throwIfListed } from './whole-event/results.ts';
 import { commitMessage } from './with-commit.ts';
 
 /**
@@ -49,11 +50,11 @@ function claimsWithCommit({ invocation, key }: ReadDelivery): boolean {
 /** The user code of an attempt: parse the body, unless that was done for its key, and call the handler. */
 function bindHandler(read: ReadDelivery, handler: MessageHandler<unknown>): UserCode {
   const { gate, pace } = read.invocation;
-  const run: UserCode = (attempt) => {
+  const run: UserCode = async (attempt) => {
     const message = readInAttempt(attempt, read);
-    return message instanceof Promise
-      ? message.then((parsed) => handler(parsed, attempt))
-      : handler(message, attempt);
+    const result = await handler(message instanceof Promise ? await message : message, attempt);
+    throwIfListed(result, read.messageId);
+    return result;
   };
   return (attempt) => pace.measure('run', () => gate.inside(() => run(attempt)));
 }

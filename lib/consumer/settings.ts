@@ -30,7 +30,7 @@ const aQueueUrl: Check = {
   give: "the queue's URL",
 };
 
-const consumerChecks: Checks = {
+export const consumerChecks: Checks = {
   ...engineChecks,
   ...deployableChecks,
   queueUrl: aQueueUrl,

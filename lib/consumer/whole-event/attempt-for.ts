@@ -29,7 +29,7 @@ export function isInHand({ receiptHandle }: SqsRecord): boolean {
  * The attempt of a record, for handlers that take the event whole. Found by the record itself, else, for a
  * copy, by message id among the records that are being handled.
  *
- * @throws ConfigurationError when the record is not being handled under the middleware, or is a copy that
+ * @throws ConfigurationError when the record is not being handled under `wrapHandler` or the middleware, or is a copy that
  * fits records of two events.
  * @example
  * ```ts
@@ -41,7 +41,7 @@ export function attemptFor(record: { readonly messageId: string; readonly receip
   const [found, another] = running.has(record) ? [running.get(record)] : copiesOf(record);
   if (found !== undefined && another === undefined) return found.attempt;
   throw new ConfigurationError(
-    `attemptFor was given a record that is ${found === undefined ? 'not being handled' : 'handled in two events of this process'}; call it inside a handler under the middleware of idempotentConsumer, with a record as it is in event.Records`,
+    `attemptFor was given a record that is ${found === undefined ? 'not being handled' : 'handled in two events of this process'}; call it inside a handler under wrapHandler or the middleware of idempotentConsumer, with a record as it is in event.Records`,
   );
 }
 

@@ -4,7 +4,7 @@ import type { SqsRecord } from '../../message/record.ts';
 
 /** A message that a handler was given, and its record as the handler has it. */
 interface Handled {
-  readonly delivery: Delivery;
+  readonly delivery: Pick<Delivery, 'messageId'>;
   readonly record: SqsRecord;
 }
 
@@ -40,14 +40,29 @@ export function resultsOf(answer: unknown, messages: readonly Handled[], left: u
   const listed = new Set<unknown>(
     Array.isArray(failures) ? failures.map((entry) => entry?.itemIdentifier) : [undefined],
   );
-  const results = messages.map(({ delivery }) =>
-    listed.delete(delivery.messageId) ? failed('it listed the message in batchItemFailures') : done,
-  );
+  const results = messages.map(({ delivery }) => (listed.delete(delivery.messageId) ? failedByList() : done));
   // A list AWS would misread fails all messages, finished ones included; here as there.
   if (listed.size === 0) return results;
   throw new ConfigurationError(
     'batchItemFailures names a message the handler was not given; give { itemIdentifier: messageId }',
   );
+}
+
+/** Fails a handler for one message that lists it, as an older handler does that it calls with this record. */
+export function throwIfListed(answer: unknown, messageId: string): void {
+  if (isListed(answer, messageId)) throw failedByList().reason;
+}
+
+function isListed(answer: unknown, messageId: string): boolean {
+  try {
+    const failures: unknown = Object(answer).batchItemFailures;
+    return (
+      Array.isArray(failures) && failures.some((entry) => (entry?.itemIdentifier ?? entry) === messageId)
+    );
+  } catch {
+    // The work is done, and a result that cannot be read must not undo that.
+    return false;
+  }
 }
 
 function inTheirPlaces(
@@ -90,6 +105,10 @@ function isResult(entry: unknown): entry is Result {
   return 'reason' in fields || Object.keys(fields).length === 1;
 }
 
-function failed(why: string): Result {
+function failedByList(): Failed {
+  return failed('it listed the message in batchItemFailures');
+}
+
+function failed(why: string): Failed {
   return { status: 'rejected', reason: new UnexplainedFailure(`the handler failed the message: ${why}`) };
 }

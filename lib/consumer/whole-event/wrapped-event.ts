@@ -1,0 +1,98 @@
+import type { MessageHandler } from '../../api/options.ts';
+import { warnOnce } from '../../core/errors.ts';
+import { handled } from '../../core/handled.ts';
+import type { SqsBatchResponse, SqsEvent, SqsRecord } from '../../message/record.ts';
+import { consumeEvent } from '../consumer.ts';
+import { type Consumer, recordsOf } from '../event.ts';
+import { rememberAttempt } from './attempt-for.ts';
+import { deleteFinished } from './delete-finished.ts';
+import { resultsOf, unknownValue } from './results.ts';
+import { WholeEvent } from './whole-event.ts';
+
+/** Calls the user's handler with some of the event's records. */
+type Call = (event: SqsEvent) => Promise<unknown>;
+
+/** The settings of one `wrapHandler`. */
+export interface Wrapped {
+  /** Always answers with a list of failures, whatever `partialResponses` is. */
+  readonly consumer: Consumer;
+  readonly partialResponses: boolean;
+  readonly perRecord: boolean;
+}
+
+/** One event under `wrapHandler`. Where Lambda may not read the list of failures, a failure fails the invocation. */
+export async function consumeWrapped(
+  { consumer, partialResponses, perRecord }: Wrapped,
+  event: SqsEvent,
+  context: unknown,
+  call: Call,
+): Promise<SqsBatchResponse> {
+  const records = recordsOf(event);
+  const invocation = consumer.open(records, context);
+  const opened: Consumer = { ...consumer, open: () => invocation };
+  const thrownFor = new Map<string, unknown>();
+  const callAndKeepError: Call = async (part) => {
+    const messageIds = part.Records.map(({ messageId }) => messageId);
+    try {
+      return await call(part);
+    } catch (error) {
+      for (const messageId of messageIds) thrownFor.set(messageId, error);
+      if (messageIds.length > 1) suggestPerRecord();
+      throw error;
+    }
+  };
+
+  const response = perRecord
+    ? await consumeEvent(opened, records, context, recordHandler(event, callAndKeepError))
+    : await consumeWhole(new WholeEvent(opened, records, context), event, callAndKeepError);
+  const failedIds = new Set(response.batchItemFailures.map(({ itemIdentifier }) => itemIdentifier));
+  if (partialResponses || failedIds.size === 0) return response;
+
+  const finished = records.filter(({ messageId }) => !failedIds.has(messageId));
+  await deleteFinished(invocation, finished);
+  for (const [messageId, error] of thrownFor) if (failedIds.has(messageId)) throw error;
+  throw new Error(
+    `${failedIds.size} of ${records.length} messages must be retried, so the invocation fails; finished messages will not run again. If the event source mapping has ReportBatchItemFailures, give wrapHandler partialResponses: true.`,
+  );
+}
+
+/**
+ * Waits for the handler even past the deadline. A timeout ends the process. An answer would only freeze it, and the
+ * handler would go on with its records in the next invocation.
+ */
+async function consumeWhole(whole: WholeEvent, event: SqsEvent, call: Call): Promise<SqsBatchResponse> {
+  const part = { ...event, Records: await whole.begin() };
+  if (part.Records.length === 0) return whole.settle([]);
+  return whole.answer(
+    () => call(part),
+    () => part.Records,
+  );
+}
+
+/** A handler for each message that calls the user's with an event of that one record. */
+function recordHandler(event: SqsEvent, call: Call): MessageHandler<unknown> {
+  // A message's own record is frozen, and old code may write to it.
+  const received = new Map(event.Records.map((record) => [deliveryId(record), record]));
+  return async (message, attempt) => {
+    const given = received.get(deliveryId(message.record)) ?? message.record;
+    const record = { ...given };
+    const forget = rememberAttempt({ record, given, attempt });
+    const end = await handled(() => call({ ...event, Records: [record] }));
+    forget();
+    if (end.status === 'threw') throw end.error;
+    const [result] = resultsOf(end.value, [{ delivery: given, record }], [record]);
+    if (result?.status === 'rejected') throw result.reason;
+    return result?.value === unknownValue ? undefined : result?.value;
+  };
+}
+
+function deliveryId({ messageId, receiptHandle }: SqsRecord): string {
+  return `${messageId} ${receiptHandle}`;
+}
+
+function suggestPerRecord(): void {
+  warnOnce(
+    'per-record',
+    'the handler threw with several records, so all of them run again, also those that it had finished. Give wrapHandler perRecord: true to repeat only the one that failed. This is logged once.',
+  );
+}
