@@ -3,6 +3,7 @@ import type { EngineInvocation, Work } from '../invocation/delivery.ts';
 import { callReader, parseBody } from '../message/body.ts';
 import { type Fingerprinted, givenFingerprint } from '../message/fingerprint.ts';
 import { callerScope, checkedKey, rowKey } from '../message/key.ts';
+import { identifyCaller } from './caller.ts';
 import { contentTypeOf, toUtf8 } from './charset.ts';
 import { decompress } from './decompress.ts';
 import { addDeprecatedMembers } from './deprecated-members.ts';
@@ -14,7 +15,7 @@ import { type PlainResponse, problem } from './response.ts';
 
 export type RequestWork = Work & Fingerprinted;
 
-/** Reads what a request is about, or answers it: then nothing is claimed and nothing runs. What `caller` throws comes through. */
+/** Reads what a request is about, or answers it: then nothing is claimed and nothing runs. */
 export async function arriveRequest<Body>(
   { request, original, requestId }: Incoming,
   settings: ReceiverSettings<Body>,
@@ -34,10 +35,8 @@ export async function arriveRequest<Body>(
   });
 
   // Asked for every method: an API that routes them all would let a stranger DELETE what it may not POST.
-  const caller = options.caller === 'public' ? '' : await options.caller(asked());
-  if (typeof caller !== 'string' || (options.caller !== 'public' && caller.trim() === '')) {
-    return problem('caller-unknown');
-  }
+  const caller = await identifyCaller(options.caller, asked);
+  if (caller === undefined) return problem('caller-unknown');
   if (!methods.has(method)) return arrived(undefined as Body);
 
   const read = await readBody(request, settings).catch(refuseBody);

@@ -63,8 +63,8 @@ interface CommonReceiverOptions<Body> extends SharedOptions {
   /**
    * Who asks: a tenant, an account, a provider. One caller never meets another's keys or answers. `'public'`
    * says on purpose that there is only one. Asked for every request, whatever its method. A caller that is not
-   * known (undefined or blank) gets 403 and nothing runs, so this is also a place to check a signature; what it
-   * throws is thrown on.
+   * known (undefined or blank) gets 403 and nothing runs, so this is also a place to check a signature. The
+   * signature errors of the packages `stripe` and `svix` give 403 too. Anything else that it throws is thrown on.
    */
   readonly caller:
     | 'public'

@@ -1,4 +1,5 @@
 // What cannot work is refused at cold start, with the value got and what would do.
+import Stripe from 'stripe';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { z } from 'zod';
 import { PoisonMessageError, RetryLaterError } from '../../lib/core/errors.ts';
@@ -161,6 +162,18 @@ describe('a caller', () => {
         })
       ).status,
     ).toBe(204);
+  });
+
+  it.each([
+    ['stripe', () => Stripe.webhooks.constructEvent('{}', 't=1,v1=00', 'whsec_test').id],
+    [
+      'svix',
+      () => Promise.reject(Object.assign(new Error('no match'), { name: 'WebhookVerificationError' })),
+    ],
+  ])('whose signature %s refuses gets 403, with nothing claimed', async (_, caller) => {
+    const w = world();
+    expect(await receiver(w, () => undefined, { caller })(keyed('k'))).toMatchObject({ status: 403 });
+    expect(w.rows()).toEqual([]);
   });
 
   it('that is called "public" is not the public', async () => {
