@@ -228,7 +228,29 @@ type NativeValues = Record<string, NativeAttributeValue>;
 
 /** A write as `@aws-sdk/lib-dynamodb` takes it: DynamoDB's own, with JavaScript's values. */
 type Native<Write, Values extends keyof Write> = Omit<Write, Values | 'ExpressionAttributeValues'> &
-  Record<Values, NativeValues | undefined> & { ExpressionAttributeValues?: NativeValues | undefined };
+  Record<Values, NativeValues | undefined> & { ExpressionAttributeValues?: NativeValues | undefined } & Guard;
+
+interface Guard {
+  /**
+   * `'reject'`: if this write's `ConditionExpression` is false, the message is done, with the outcome `rejected`. Nothing
+   * of the transaction is written, and no follow-up is sent. Steps have already run by then. Use it to ignore an event that
+   * is older than the item.
+   *
+   * @default the attempt fails with `TransactionRejectedError`, and the message is tried again
+   * @throws TypeError for another value, and for a write without a condition
+   * @example
+   * ```ts
+   * attempt.transaction.put({
+   *   TableName: 'subscriptions',
+   *   Item: { id: 's-1', status: 'active', version: 7 },
+   *   ConditionExpression: 'attribute_not_exists(version) OR version < :version',
+   *   ExpressionAttributeValues: { ':version': 7 },
+   *   ifFalse: 'reject',
+   * });
+   * ```
+   */
+  ifFalse?: 'reject' | undefined;
+}
 
 export type PutInput = Native<Put, 'Item'>;
 export type UpdateInput = Native<Update, 'Key'>;

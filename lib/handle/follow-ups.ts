@@ -58,7 +58,7 @@ export function createFollowUps(context: FollowUpContext): CollectedFollowUps {
     const total = bytes + sizeOf(record);
     if (total > mostBytes) {
       throw new LimitExceededError(
-        `with follow-up ${texts.length + 1} the follow-ups would need ${total} bytes of the claim's row and may need ${mostBytes} at most (128 KiB); send fewer, or send large data by reference`,
+        `with follow-up ${texts.length + 1} the follow-ups would need ${total} bytes of the claim's row and may need ${mostBytes} at most (128 KiB); send fewer, or send large data by reference. For a long list, send one message for each item yourself: docs/recipes.md#pay-a-long-list`,
       );
     }
     texts.push(JSON.stringify(record));

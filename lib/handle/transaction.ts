@@ -10,7 +10,12 @@ import type {
   UpdateInput,
 } from '../api/attempt.ts';
 import { refuseLate, refuseUnknown } from '../core/checks.ts';
-import { LimitExceededError, type RejectedCondition, TransactionRejectedError } from '../core/errors.ts';
+import {
+  LimitExceededError,
+  type RejectedCondition,
+  shown,
+  TransactionRejectedError,
+} from '../core/errors.ts';
 import type { Attributes, RejectedWrite } from '../store/port.ts';
 import { type TransactionWrite, tableNameOf, writeName, writeOf } from '../store/port.ts';
 import { LimitWatch } from './limit-watch.ts';
@@ -19,7 +24,7 @@ import { leastBytesOf, mostTransactionBytes, tooDeepError } from './write-size.t
 
 /** What the refused conditions of a transaction mean for the attempt. */
 export type Judgement =
-  /** A transition can never apply any more: recorded as a no-op and acknowledged. */
+  /** A transition can never apply any more, or a guard is false: recorded as a no-op and acknowledged. */
   | { readonly status: 'rejected'; readonly reason: string }
   /** A condition of the user's did not hold, or a transition that may apply later: a failure of the attempt. */
   | { readonly status: 'failed'; readonly error: TransactionRejectedError };
@@ -54,6 +59,7 @@ const properties = [
   'ExpressionAttributeNames',
   'ExpressionAttributeValues',
   'ReturnValuesOnConditionCheckFailure',
+  'ifFalse',
 ];
 
 type Input = PutInput | UpdateInput | DeleteInput | CheckInput;
@@ -66,6 +72,8 @@ export function createTransaction({
   const writes: TransactionWrite[] = [];
   /** What a refused transition means, by the place of its write. */
   const transitions: ((item: Attributes | undefined) => Refusal)[] = [];
+  /** The places of the writes with `ifFalse: 'reject'`. */
+  const guards: number[] = [];
   let bytes = 0;
   let frozen = false;
 
@@ -80,7 +88,9 @@ export function createTransaction({
       );
     }
     refuseUnknown('a write', input, properties);
-    const write = { [action]: copied(input) } as TransactionWrite;
+    checkIfFalse(input);
+    const { ifFalse, ...request } = input;
+    const write = { [action]: copied(request) } as TransactionWrite;
     const name = writeName(write, writes.length);
     if (claimTable !== undefined && tableNameOf(input.TableName) === tableNameOf(claimTable)) {
       throw new TypeError(
@@ -99,6 +109,7 @@ export function createTransaction({
         `with ${name} the transaction would have at least ${total} bytes, and DynamoDB takes 4 MB; store large data by reference`,
       );
     }
+    if (ifFalse === 'reject') guards.push(writes.length);
     writes.push(write);
     bytes = total;
   }
@@ -121,10 +132,15 @@ export function createTransaction({
       return writes;
     },
     /**
-     * A condition of the user's own speaks for a failure, whatever transitions failed beside it. Among transitions
+     * A false guard decides alone: the event is outdated, so its other conditions do not matter. Any other condition
+     * of the user's own speaks for a failure, whatever transitions failed beside it. Among transitions
      * the one that can never apply decides: no retry will make the transaction land.
      */
     judge(failures) {
+      const guard = guards.find((place) => failures.some(({ index }) => index === place));
+      if (guard !== undefined) {
+        return { status: 'rejected', reason: `the condition of ${writeName(writes[guard], guard)} is false` };
+      }
       const refusals = failures.map(({ index, item }) => transitions[index]?.(item as Attributes));
       const late = refusals.find((refusal) => refusal?.status === 'rejected');
       if (late !== undefined && !refusals.includes(undefined)) {
@@ -144,6 +160,20 @@ export function createTransaction({
       return { status: 'failed', error };
     },
   };
+}
+
+function checkIfFalse({ ifFalse, ConditionExpression }: Input): void {
+  if (ifFalse === undefined) return;
+  if (ifFalse !== 'reject') {
+    throw new TypeError(
+      `ifFalse is ${shown(ifFalse)}; give 'reject', or leave it out to try the message again`,
+    );
+  }
+  if (!ConditionExpression) {
+    throw new TypeError(
+      "a write with ifFalse needs a ConditionExpression, such as 'attribute_not_exists(version) OR version < :version'",
+    );
+  }
 }
 
 /** What the handler does to its values afterwards changes nothing: `marshall` hands bytes on as they are. */

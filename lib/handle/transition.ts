@@ -87,7 +87,7 @@ export function plannedTransition(input: MachineTransition<string> | PlainTransi
   }
   if (machine?.hasCycle && early === undefined) {
     throw new TypeError(
-      "the machine has a cycle, so an event that comes too late looks like one that comes early; give early: 'return' or 'reject'",
+      "the machine has a cycle, so an event that comes too late looks like one that comes early; give early: 'return' or 'reject'. To keep an older event from undoing a newer one, use a condition on its version with ifFalse: 'reject' instead",
     );
   }
   const origins = from === null ? [] : from === undefined ? (machine?.predecessors(to) ?? []) : [from];

@@ -37,6 +37,7 @@ describe.each(['first', 'with-commit'] as const)("under claim '%s'", (claim) => 
 
   test.each([
     ['128 KiB', exceed],
+    ['docs/recipes.md#pay-a-long-list', exceed],
     ['131072', sends({ body: 'x'.repeat(131_072) })],
     ['at most 9 names', sends({ attributes: attributes(10) })],
     ['up to 256', sends({ attributes: { ['n'.repeat(257)]: 'x' } })],
