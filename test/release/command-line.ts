@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
-import { PutItemCommand } from '@aws-sdk/client-dynamodb';
+import { PutItemCommand, ScanCommand } from '@aws-sdk/client-dynamodb';
 import { DeleteQueueCommand, ReceiveMessageCommand, SendMessageCommand } from '@aws-sdk/client-sqs';
 import type { LocalAws } from '../../testing/index.ts';
 import type { RecordedCase } from './recordings.ts';
@@ -36,7 +36,7 @@ export async function flagsOf(cli: Cli, command: string): Promise<string[]> {
   return help.match(/(?<=^ {2}(-\w, )?)--[\w-]+( [<[])?/gm) ?? [];
 }
 
-/** Runs a command on a table and a dead-letter queue with this data. Answers its output, and what it redrove. */
+/** Runs a command on a table and a dead-letter queue with this data. Returns its output, what it redrove, and the rows. */
 export async function runOn(cli: Cli, { rows, sent }: Stored, args: readonly string[]) {
   const { aws } = cli;
   const TableName = await aws.createClaimTable(randomUUID());
@@ -59,7 +59,8 @@ export async function runOn(cli: Cli, { rows, sent }: Stored, args: readonly str
         attributes: mapValues(MessageAttributes, ({ StringValue = '' }) => StringValue),
       }),
     );
-    return { output, redriven };
+    const { Items = [] } = await aws.dynamo().send(new ScanCommand({ TableName }));
+    return { output, redriven, rows: Items };
   } finally {
     for (const QueueUrl of [queueUrl, deadLetterQueueUrl])
       await aws.sqs().send(new DeleteQueueCommand({ QueueUrl }));

@@ -2,11 +2,11 @@
 import * as cdk from 'aws-cdk-lib';
 import { expect, test } from 'vitest';
 import * as infra from '../../infra/index.ts';
-import { recorded } from './recordings.ts';
+import { recorded, releases } from './recordings.ts';
 import { createStack } from './stack.ts';
 
-test('every resource of 0.1.0 keeps its logical id', () => {
-  expect(createStack(cdk, infra).resources()).toMatchObject(recorded('0.1.0', 'resources'));
+test.each(releases)('every resource of %s keeps its logical id', (version) => {
+  expect(createStack(cdk, infra).resources()).toMatchObject(recorded(version, 'resources'));
 });
 
 test('every resource of format 0 keeps its logical id after the upgrade step of docs/deployments.md', () => {

@@ -12,4 +12,8 @@ export type Takes<Now, Old> = [Old] extends [Now] ? HasMembers<Now, Old> : false
 /** For a type that users read: it has all members, and none is wider or has become optional. */
 export type Gives<Now, Old> = [Now] extends [Old] ? HasMembers<Now, Old> : false;
 
+/** For a type that users read, and write by hand in their tests: it also requires no new member. */
+export type GivesAndTakes<Now, Old> =
+  object extends Omit<Now, keyof Old> ? Gives<Now, Old> : { added: Exclude<keyof Now, keyof Old> };
+
 export type All<Checks extends Record<string, true>> = Checks;

@@ -1,4 +1,5 @@
 import { createRequire } from 'node:module';
+import { basename } from 'node:path';
 import type TypeScript from '../../reference/node_modules/typescript/lib/typescript.js';
 
 // The TypeScript of the API reference has the compiler API.
@@ -58,10 +59,13 @@ export function recordTypes(entries: Readonly<Record<string, string>>): string {
       .getProperties()
       .filter((member) => isWritten || isOursAndPublic(member))
       .map((member) => memberText(member, isWritten));
-    return `${isWritten ? 'Takes' : 'Gives'}<${now}, ${members.length ? `{ ${members.join('; ')} }` : 'unknown'}>`;
+    const mayBeFaked = symbol.flags & ts.SymbolFlags.Interface && (entry === 'lib' || entry === 'sql');
+    const readCheck = mayBeFaked ? 'GivesAndTakes' : 'Gives';
+    return `${isWritten ? 'Takes' : readCheck}<${now}, ${members.length ? `{ ${members.join('; ')} }` : 'unknown'}>`;
   }
 
-  const checks = Object.entries(entries).flatMap(([entry, file]) => {
+  const checks = Object.entries(entries).flatMap(([folder, file]) => {
+    const entry = basename(folder);
     const module = checker.getSymbolAtLocation(
       program.getSourceFile(file) as TypeScript.SourceFile,
     ) as TypeScript.Symbol;
@@ -71,8 +75,10 @@ export function recordTypes(entries: Readonly<Record<string, string>>): string {
   });
   return [
     '// Written by test/release/record.ts. The type check fails here if a released name or member is lost.',
-    ...Object.keys(entries).map((entry) => `import type * as ${entry} from '../../../../${entry}/index.ts';`),
-    "import type { All, Gives, Takes } from '../../keeps.ts';\n",
+    ...Object.keys(entries).map(
+      (folder) => `import type * as ${basename(folder)} from '../../../../${folder}/index.ts';`,
+    ),
+    "import type { All, Gives, GivesAndTakes, Takes } from '../../keeps.ts';\n",
     `export type Released = All<{\n${checks.join('\n')}\n}>;`,
   ].join('\n');
 }

@@ -4,10 +4,12 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { resolve } from 'node:path';
+import { PGlite } from '@electric-sql/pglite';
 import { startLocalAws } from '../../testing/index.ts';
 import { flagsOf, runOn, shapeOf } from './command-line.ts';
+import { readInbox, writeInbox } from './inbox-case.ts';
 import { recordTypes } from './record-types.ts';
-import { cases, type RecordedCase, type Recordings, recordedCase } from './recordings.ts';
+import { cases, casesOf, hasSteps, type RecordedCase, type Recordings, recordedCase } from './recordings.ts';
 import { createStack } from './stack.ts';
 import { type Case, createWorld, type Version } from './world.ts';
 
@@ -39,10 +41,12 @@ const [name, checkout] = process.argv.slice(2);
 if (!name || !checkout) throw new Error('give the name of a version and the folder of its checkout');
 const isFormat0 = name === 'format-0';
 const folder = `${import.meta.dirname}/recorded/${name}`;
+const sqlEntry = resolve(checkout, 'lib/sql/index.ts');
 const entries = {
   lib: resolve(checkout, 'lib/index.ts'),
   testing: resolve(checkout, isFormat0 ? 'lib/testing.ts' : 'testing/index.ts'),
   infra: resolve(checkout, 'infra/index.ts'),
+  ...(hasSteps(name) && { 'lib/sql': sqlEntry }),
 };
 const load = createRequire(entries.lib);
 const version: Version = { lib: load(entries.lib), testing: load(entries.testing) };
@@ -53,9 +57,10 @@ const cli = {
 
 try {
   mkdirSync(folder, { recursive: true });
-  save('data', await collect(Object.keys(cases), (each) => recordCase(cases[each] as Case)));
+  save('data', await collect(Object.keys(casesOf(name)), (each) => recordCase(cases[each] as Case)));
   save('flags', await collect(commands, (command) => flagsOf(cli, command)));
   save('resources', createStack(load('aws-cdk-lib'), load(entries.infra)).resources());
+  if (hasSteps(name)) save('inbox', await recordInbox());
   // Types and output are promised from 0.1.0 on.
   if (!isFormat0) {
     const parked = recordedCase(name, 'a dead letter with a key');
@@ -71,12 +76,19 @@ async function recordCase({ write, redrive, read }: Case): Promise<RecordedCase>
   const writer = createWorld(version, atMillis);
   await write(writer);
   const stored = writer.stored();
-  const sent = redrive
-    ? (await runOn(cli, stored, ['dlq', 'redrive', 'test-queue-dlq', ...redrive])).redriven
-    : stored.sent;
-  const reader = createWorld(version, atMillis, stored.rows);
+  const { rows, redriven: sent } = redrive
+    ? await runOn(cli, stored, ['dlq', 'redrive', 'test-queue-dlq', ...redrive])
+    : { rows: stored.rows, redriven: stored.sent };
+  const reader = createWorld(version, atMillis, rows);
   await read(reader, sent);
-  return { atMillis, rows: stored.rows, sent, observed: reader.observed };
+  return { atMillis, rows, sent, observed: reader.observed };
+}
+
+async function recordInbox(): Promise<Recordings['inbox']> {
+  await using database = await PGlite.create();
+  const withSql = { ...version, sql: load(sqlEntry) };
+  const stored = await writeInbox(withSql, database, Date.now());
+  return { ...stored, observed: await readInbox(withSql, database, stored) };
 }
 
 async function collect<Value>(names: readonly string[], record: (name: string) => Promise<Value>) {

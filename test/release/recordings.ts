@@ -1,12 +1,24 @@
 import { readFileSync } from 'node:fs';
+import type { StoredInbox } from './inbox-case.ts';
 import { messageCases } from './message-cases.ts';
 import { requestCases } from './request-cases.ts';
-import type { Stored } from './world.ts';
+import { stepCases } from './step-cases.ts';
+import type { Case, Stored } from './world.ts';
 
-/** `format-0` is commit d07a0cc, the last build before the first release. `0.1.0` is commit 4bd95f2. */
-export const versions = ['format-0', '0.1.0'] as const;
+/** `0.1.0` is commit 4bd95f2, and `0.2.0` is commit 449730a. */
+export const releases = ['0.1.0', '0.2.0'] as const;
 
-export const cases = { ...messageCases, ...requestCases };
+/** `format-0` is commit d07a0cc, the last build before the first release. */
+export const versions = ['format-0', ...releases] as const;
+
+export const cases = { ...messageCases, ...requestCases, ...stepCases };
+
+/** Whether a version has steps, outages and the SQL inbox. */
+export const hasSteps = (version: string): boolean => version !== 'format-0' && version !== '0.1.0';
+
+export function casesOf(version: string): Readonly<Record<string, Case>> {
+  return hasSteps(version) ? cases : { ...messageCases, ...requestCases };
+}
 
 /** What a version wrote in one case, and what it observed when it read that itself. */
 export interface RecordedCase extends Stored {
@@ -16,6 +28,7 @@ export interface RecordedCase extends Stored {
 
 export interface Recordings {
   readonly data: Readonly<Record<string, RecordedCase>>;
+  readonly inbox: StoredInbox & { readonly observed: object };
   /** The flags of each command. */
   readonly flags: Readonly<Record<string, readonly string[]>>;
   /** The members of each command's `--json` output, with their types. */

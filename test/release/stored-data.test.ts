@@ -2,9 +2,10 @@
 import { describe, expect, test } from 'vitest';
 import * as lib from '../../lib/index.ts';
 import * as testing from '../../testing/index.ts';
-import { messageCases } from './message-cases.ts';
-import { cases, recorded, recordedCase, versions } from './recordings.ts';
-import { arriving, createWorld, summaryOf } from './world.ts';
+import { cases, casesOf, recorded, recordedCase, releases, versions } from './recordings.ts';
+import { requestCases } from './request-cases.ts';
+import { requestStepCases } from './step-cases.ts';
+import { arriving, createWorld, type Stored, summaryOf } from './world.ts';
 
 const today = { lib, testing };
 
@@ -19,7 +20,7 @@ describe.each(versions)('data of %s', (version) => {
     );
   });
 
-  const unchanged = Object.entries(cases).filter(
+  const unchanged = Object.entries(casesOf(version)).filter(
     ([name]) => version !== 'format-0' || !changedIn010.includes(name),
   );
   test.each(unchanged)('%s', async (name, { read }) => {
@@ -30,19 +31,23 @@ describe.each(versions)('data of %s', (version) => {
   });
 });
 
-describe('for a rollback, a consumer still writes what 0.1.0 wrote', () => {
-  test.each(Object.entries(messageCases).filter(([, { redrive }]) => !redrive))(
-    '%s',
-    async (name, { write }) => {
-      const { atMillis, rows, sent } = recordedCase('0.1.0', name);
-      const world = createWorld(today, atMillis);
-      await write(world);
-      expect(world.stored().rows).toMatchObject(
-        rows.map(({ owner, parkId, lastError, ...stable }) => stable),
-      );
-      expect(world.stored().sent.map(summaryOf)).toEqual(sent.map(summaryOf));
-    },
+/** A row without what is random or only wording. A step may have gained members. */
+function stable({ owner, parkId, lastError, steps, ...rest }: Stored['rows'][number]): object {
+  const withoutWording = (name: string, value: unknown) => (name === 'notKept' ? typeof value : value);
+  return { ...rest, ...(steps?.S && { steps: JSON.parse(steps.S, withoutWording) }) };
+}
+
+describe.each(releases)('for a rollback, a consumer still writes what %s wrote', (version) => {
+  const written = Object.entries(casesOf(version)).filter(
+    ([name, { redrive }]) => !redrive && !(name in requestCases || name in requestStepCases),
   );
+  test.each(written)('%s', async (name, { write }) => {
+    const { atMillis, rows, sent } = recordedCase(version, name);
+    const world = createWorld(today, atMillis);
+    await write(world);
+    expect(world.stored().rows.map(stable)).toMatchObject(rows.map(stable));
+    expect(world.stored().sent.map(summaryOf)).toEqual(sent.map(summaryOf));
+  });
 });
 
 describe('format 0', () => {
