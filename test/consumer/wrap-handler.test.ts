@@ -115,6 +115,19 @@ describe.each([false, true])('with perRecord: %s', (perRecord) => {
     },
   );
 
+  it('there is no answer while the handler runs, so that the timeout ends it', async () => {
+    const hanging = Promise.withResolvers<void>();
+    const hangsAtM2 = async (event: SqsEvent) => idsOf(event).includes('m2') && hanging.promise;
+    const { deliver, clock, deleted } = wrapped(hangsAtM2, { perRecord });
+    const answered = vi.fn();
+    const answer = deliver(three(), clock.context(10_000)).then(answered, answered);
+    await clock.pass(10_000);
+    expect(answered).not.toHaveBeenCalled();
+    expect(deleted()).toEqual(perRecord ? [record('m1').receiptHandle] : []);
+    hanging.resolve();
+    await clock.until(answer);
+  });
+
   it('a parked message does not fail the invocation', async () => {
     const poison = () => Promise.reject(new PoisonMessageError('never'));
     const { deliver, row } = wrapped(poison, { perRecord, partialResponses: false });

@@ -30,36 +30,53 @@ export async function consumeWrapped(
   const records = recordsOf(event);
   const invocation = consumer.open(records, context);
   const opened: Consumer = { ...consumer, open: () => invocation };
-  const thrownFor = new Map<string, unknown>();
-  const callAndKeepError: Call = async (part) => {
-    const messageIds = part.Records.map(({ messageId }) => messageId);
-    try {
-      return await call(part);
-    } catch (error) {
-      for (const messageId of messageIds) thrownFor.set(messageId, error);
-      if (messageIds.length > 1) suggestPerRecord();
-      throw error;
-    }
-  };
-
+  const calls = new Calls(call);
   const response = perRecord
-    ? await consumeEvent(opened, records, context, recordHandler(event, callAndKeepError))
-    : await consumeWhole(new WholeEvent(opened, records, context), event, callAndKeepError);
+    ? await consumeEvent(opened, records, context, recordHandler(event, calls.make))
+    : await consumeWhole(new WholeEvent(opened, records, context), event, calls.make);
   const failedIds = new Set(response.batchItemFailures.map(({ itemIdentifier }) => itemIdentifier));
-  if (partialResponses || failedIds.size === 0) return response;
+  const mustFail = !partialResponses && failedIds.size > 0;
+  if (!mustFail && calls.running.size === 0) return response;
 
   const finished = records.filter(({ messageId }) => !failedIds.has(messageId));
   await deleteFinished(invocation, finished);
-  for (const [messageId, error] of thrownFor) if (failedIds.has(messageId)) throw error;
+  // Old code knows no abort signal. A timeout ends its process. An answer would only freeze it, and it would go on in
+  // the next invocation, beside its own retry.
+  await Promise.allSettled(calls.running);
+  if (!mustFail) return response;
+  for (const [messageId, error] of calls.thrownFor) if (failedIds.has(messageId)) throw error;
   throw new Error(
     `${failedIds.size} of ${records.length} messages must be retried, so the invocation fails; finished messages will not run again. If the event source mapping has ReportBatchItemFailures, give wrapHandler partialResponses: true.`,
   );
 }
 
-/**
- * Waits for the handler even past the deadline. A timeout ends the process. An answer would only freeze it, and the
- * handler would go on with its records in the next invocation.
- */
+/** The calls of the handler in one invocation. */
+class Calls {
+  readonly running = new Set<Promise<unknown>>();
+  /** What the handler threw, by message id. */
+  readonly thrownFor = new Map<string, unknown>();
+  private readonly call: Call;
+
+  constructor(call: Call) {
+    this.call = call;
+  }
+
+  readonly make: Call = async (event) => {
+    const messageIds = event.Records.map(({ messageId }) => messageId);
+    const answer = this.call(event);
+    this.running.add(answer);
+    try {
+      return await answer;
+    } catch (error) {
+      for (const messageId of messageIds) this.thrownFor.set(messageId, error);
+      if (messageIds.length > 1) suggestPerRecord();
+      throw error;
+    } finally {
+      this.running.delete(answer);
+    }
+  };
+}
+
 async function consumeWhole(whole: WholeEvent, event: SqsEvent, call: Call): Promise<SqsBatchResponse> {
   const part = { ...event, Records: await whole.begin() };
   if (part.Records.length === 0) return whole.settle([]);
