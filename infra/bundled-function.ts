@@ -7,16 +7,17 @@ import {
   type BundlingOptions,
   NodejsFunction,
   type NodejsFunctionProps,
-  OutputFormat,
 } from 'aws-cdk-lib/aws-lambda-nodejs';
 import { type ILogGroup, LogGroup, RetentionDays } from 'aws-cdk-lib/aws-logs';
 import type { Construct } from 'constructs';
+import { bundlingOptions } from './bundling.ts';
+import { checkHandlerExport } from './checks/handler-export.ts';
 import { nodejs24 } from './older-cdk.ts';
 
 /** The function, where it is made from `entry`. */
 export interface BundledFunctionProps {
   /**
-   * The name of the exported handler.
+   * The name of the exported handler. Synth fails if it can see that `entry` has no such export.
    * @default 'handler'
    */
   readonly handler?: string;
@@ -62,7 +63,8 @@ export interface BundledFunctionProps {
    */
   readonly removalPolicy?: RemovalPolicy;
   /**
-   * Options for esbuild, over ours.
+   * Options for esbuild, over ours. In an ES module, CommonJS packages get `require`, `__dirname` and `__filename`,
+   * unless your `banner` declares them.
    * @default - an ES module for the runtime's Node, not minified; the SDK comes with Lambda's runtime
    */
   readonly bundling?: BundlingOptions;
@@ -92,11 +94,6 @@ export interface BundledFunctionProps {
 
 export const functionDefaults = { timeout: Duration.seconds(30), memorySize: 512 };
 
-/** Packages bundled from CommonJS may still call `require` for Node's own modules. */
-const requireForCommonJs =
-  "import { createRequire as createRequireForBundle } from 'node:module';" +
-  'const require = createRequireForBundle(import.meta.url);';
-
 /** A function bundled from a TypeScript file, with a role that may write its log and join its VPC. */
 export function bundledFunction(
   scope: Construct,
@@ -121,7 +118,8 @@ export function bundledFunction(
       ManagedPolicy.fromAwsManagedPolicyName('service-role/AWSLambdaVPCAccessExecutionRole'),
     );
   const runtime = props.runtime ?? nodejs24;
-  return new NodejsFunction(scope, id, {
+  const bundling = bundlingOptions(runtime, props.bundling);
+  const fn = new NodejsFunction(scope, id, {
     ...functionProps,
     entry: resolve(entry),
     handler: props.handler ?? 'handler',
@@ -139,12 +137,8 @@ export function bundledFunction(
     ...(props.reservedConcurrentExecutions !== undefined && {
       reservedConcurrentExecutions: props.reservedConcurrentExecutions,
     }),
-    bundling: {
-      format: OutputFormat.ESM,
-      target: runtime.name.replace(/^nodejs(\d+)\..*$/, 'node$1'),
-      mainFields: ['module', 'main'],
-      banner: requireForCommonJs,
-      ...props.bundling,
-    },
+    bundling,
   });
+  checkHandlerExport(fn, resolve(entry), bundling);
+  return fn;
 }

@@ -12,6 +12,7 @@ import { alarmAt, measuredAlarm, soon } from './alarms.ts';
 import { expectProps, type PropNames } from './checks/refuse-props.ts';
 import { known } from './checks/settings.ts';
 import type { IClaimTable } from './claim-table.ts';
+import { warnOfLogLevel } from './function-logs.ts';
 import type { ConsumerMetric } from './metrics.ts';
 import { outageMetric } from './outage-metric.ts';
 
@@ -122,6 +123,7 @@ export class ConsumerAlarms extends Construct {
     this.fencedOut = measured('FencedOut', advice.fencedOut);
     this.outcomeUnrecorded = measured('OutcomeUnrecorded', advice.outcomeUnrecorded);
     this.parkFailed = measured('ParkFailed', advice.parkFailed);
+    warnOfLogLevel(this, props);
     this.all = [
       ...[this.deadLetters, this.stalled, this.crashing, this.inFlight, this.tableThrottled],
       ...[this.parked, this.fencedOut, this.outcomeUnrecorded, this.parkFailed, this.outage],

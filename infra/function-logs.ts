@@ -1,6 +1,8 @@
-import { Stack } from 'aws-cdk-lib';
+import { Annotations, Stack } from 'aws-cdk-lib';
 import type { CfnFunction, IFunction } from 'aws-cdk-lib/aws-lambda';
 import { CfnLogGroup, type ILogGroup, LogGroup, LogGroupClass } from 'aws-cdk-lib/aws-logs';
+import type { IConstruct } from 'constructs';
+import { runAtSynth, warn } from './at-synth.ts';
 import { functionBehind, functionResource, resourceOf } from './checks/settings.ts';
 import { isCfn } from './older-cdk.ts';
 
@@ -15,19 +17,44 @@ export function logGroupNameOf({ function: fn, logGroup }: LogSource): string {
   return logGroup?.logGroupName ?? loggingOf(fn).logGroup ?? `/aws/lambda/${functionName}`;
 }
 
+/** Lambda treats a line without a valid level as INFO. Metric lines have no level, and pino's is a number. */
+export function warnOfLogLevel(
+  scope: IConstruct,
+  source: LogSource & { readonly metricsScope?: string },
+): void {
+  runAtSynth(scope, () => {
+    const { applicationLogLevel: level = 'INFO' } = loggingOf(source.function);
+    if (!['WARN', 'ERROR', 'FATAL'].includes(level)) return;
+    if (source.metricsScope !== undefined) {
+      warn(
+        scope,
+        'logLevel',
+        `the function's log level is ${level}, and Lambda treats the lines of emitMetrics() as INFO, so alarms on these metrics ` +
+          "may never go off; set the level to INFO, and use logTo(logger, 'warn') to log less",
+      );
+    } else {
+      // Not a warning: it would fail `--strict` for handlers that log to the console or with Powertools.
+      Annotations.of(scope).addInfo(
+        `the function's log level is ${level}. If you log with pino, give it formatters: { level: (level) => ({ level }) }: ` +
+          'Lambda treats its numeric levels as INFO and drops the lines, also those that an outage alarm counts',
+      );
+    }
+  });
+}
+
 /** The log group in which a metric filter can count the function's warnings, or why there is none. */
 export function filterableLogGroup(
   source: LogSource,
 ): { readonly logGroup: ILogGroup } | { readonly whyNot: string } {
   const { applicationLogLevel: level } = loggingOf(source.function);
   if (level === 'ERROR' || level === 'FATAL') {
-    return { whyNot: `the function's log level ${level} drops warnings; set it to WARN, or turn metrics on` };
+    return { whyNot: `the function's log level ${level} drops warnings; set it to WARN or INFO` };
   }
   const logGroup = source.logGroup ?? createdLogGroup(source.function);
   if (logGroup === undefined) {
+    const orMetrics = level === 'WARN' ? '' : ', or turn metrics on';
     return {
-      whyNot:
-        "the function's log group was not found in this app; give it as logGroup (LogGroup.fromLogGroupName imports one that exists), or turn metrics on",
+      whyNot: `the function's log group was not found in this app; give it as logGroup (LogGroup.fromLogGroupName imports one that exists)${orMetrics}`,
     };
   }
   const logClass = resourceOf(logGroup, isCfn(CfnLogGroup))?.logGroupClass ?? LogGroupClass.STANDARD;

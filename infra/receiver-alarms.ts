@@ -8,6 +8,7 @@ import { allowAlarms } from './alarm-topic.ts';
 import { alarmAt, measuredAlarm, soon } from './alarms.ts';
 import { expectProps, type PropNames } from './checks/refuse-props.ts';
 import type { IClaimTable } from './claim-table.ts';
+import { warnOfLogLevel } from './function-logs.ts';
 
 export interface ReceiverAlarmsProps {
   readonly function: IFunction;
@@ -70,6 +71,7 @@ export class ReceiverAlarms extends Construct {
     });
     this.fencedOut = measuredAlarm(this, 'FencedOut', props, advice.fencedOut);
     this.outcomeUnrecorded = measuredAlarm(this, 'OutcomeUnrecorded', props, advice.outcomeUnrecorded);
+    warnOfLogLevel(this, props);
     this.all = [this.crashing, this.tableThrottled, this.fencedOut, this.outcomeUnrecorded].filter(
       (alarm) => alarm !== undefined,
     );
