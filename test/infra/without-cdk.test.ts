@@ -146,3 +146,9 @@ describe('a page that went astray is seen', () => {
     expect(withoutDefaults(wiring as Wiring)).not.toEqual(construct);
   });
 });
+
+it('Terraform deploys changed code: the function has the hash of its file', () => {
+  const code = under(page, 'Terraform');
+  const file = /filename += (".+")/.exec(code)?.[1];
+  expect(code).toContain(`source_code_hash = filebase64sha256(${file})`);
+});
