@@ -1,23 +1,24 @@
-/** What an error, or one of its causes, says about its kind. HTTP clients and SDKs add fields of their own. */
-export type Cause = Readonly<Record<string, unknown>>;
+import { type Cause, clientsOf, hasSign, matches, valuesAt } from './clients.ts';
+import { httpStatusesOf } from './reply.ts';
 
 const mostCauses = 20;
 
-/**
- * What was thrown and everything behind it, outermost first: along `cause`, the `errors` of an `AggregateError`, and
- * where Stripe's client and axios keep a cause. The list ends where a field cannot be read.
- */
+/** What is right behind an error: its `cause`, the `errors` of an `AggregateError`, and what its client keeps elsewhere. */
+export function directCausesOf(error: Cause): readonly unknown[] {
+  const { cause, errors } = error;
+  const all = new Set([cause, ...(Array.isArray(errors) ? errors : []), ...valuesAt(error, 'causes')]);
+  return [...all].filter((next) => next !== undefined && next !== null);
+}
+
+/** What was thrown and everything behind it, outermost first. The list ends where a field cannot be read. */
 export function causesOf(thrown: unknown): readonly Cause[] {
   const found: Cause[] = [];
   const visit = (error: unknown): void => {
     if (typeof error !== 'object' || error === null || found.length === mostCauses) return;
     if (found.includes(error as Cause)) return;
-    const { cause, errors, type, detail, code, config } = error as Cause;
+    const behind = directCausesOf(error as Cause);
     found.push(error as Cause);
-    visit(cause);
-    if (Array.isArray(errors)) errors.forEach(visit);
-    if (type === 'StripeConnectionError') visit(detail);
-    if (code === 'ERR_CANCELED') visit(Object(config).signal?.reason);
+    behind.forEach(visit);
   };
   try {
     visit(thrown);
@@ -28,7 +29,10 @@ export function causesOf(thrown: unknown): readonly Cause[] {
 }
 
 /** What `read` finds in each cause. A cause whose getter throws gives nothing. */
-function readCauses(thrown: unknown, read: (cause: Cause) => readonly unknown[]): readonly unknown[] {
+export function readCauses<Found>(
+  thrown: unknown,
+  read: (cause: Cause) => readonly Found[],
+): readonly Found[] {
   return causesOf(thrown).flatMap((cause) => {
     try {
       return read(cause);
@@ -38,40 +42,36 @@ function readCauses(thrown: unknown, read: (cause: Cause) => readonly unknown[])
   });
 }
 
-/** pg and axios give these errors no telling code, so each stands for the system's code that means the same. */
-const codeByMessage = new Map<unknown, string>([
-  ['stream has been aborted', 'ECONNRESET'],
-  ['Connection terminated unexpectedly', 'ECONNRESET'],
-  ['Client has encountered a connection error and is not queryable', 'ECONNRESET'],
-  ['Query read timeout', 'ETIMEDOUT'],
-  ['timeout expired', 'EHOSTUNREACH'],
-  ['timeout exceeded when trying to connect', 'EHOSTUNREACH'],
-  ['Connection terminated due to connection timeout', 'EHOSTUNREACH'],
-]);
-
 /** The class, `name` and `code` of each cause, such as `TypeError` and `ECONNREFUSED`. Never throws. */
 export function kindsOf(thrown: unknown): readonly string[] {
-  return readCauses(thrown, (cause) => {
-    // Nodemailer replaces the system's code, and keeps the call that failed.
-    const isUnconnected = cause.syscall === 'connect' || cause.syscall === 'getaddrinfo';
-    const implied = isUnconnected ? 'EHOSTUNREACH' : codeByMessage.get(cause.message);
-    return [cause.constructor?.name, cause.name, cause.code, implied];
-  }).filter((kind) => typeof kind === 'string');
+  return readCauses(thrown, (cause) => [
+    cause.constructor?.name,
+    cause.name,
+    cause.code,
+    impliedCodeOf(cause),
+  ]).filter((kind) => typeof kind === 'string');
 }
 
-/** The HTTP statuses of the causes, wherever their clients keep them. Never throws. */
+/** The system's code that means the same as a client's own sign. */
+function impliedCodeOf(cause: Cause): string | undefined {
+  if (failedToConnect(cause) || hasSign(cause, 'unconnected')) return 'EHOSTUNREACH';
+  return hasSign(cause, 'broken') ? 'ECONNRESET' : undefined;
+}
+
+/** Whether the system call that failed comes before any request. A client may replace the code, and keep the call. */
+export function failedToConnect({ syscall }: Cause): boolean {
+  return matches(/^(connect|getaddrinfo|queryA(aaa)?)$/, syscall);
+}
+
+/** The HTTP statuses of the causes, those that we can only assume included. Never throws. */
 export function statusesOf(thrown: unknown): readonly number[] {
   return readCauses(thrown, (cause) => {
-    // Stripe's client drops the status of a gateway's error page.
-    if (cause.type === 'StripeAPIError' && cause.statusCode === undefined) return [badGateway];
-    return [cause, cause.response, cause.$metadata].flatMap((holder) => {
-      const { status, statusCode, httpStatusCode } = Object(holder) as Cause;
-      return [status, statusCode, httpStatusCode];
-    });
-  }).filter((status) => typeof status === 'number');
+    const statuses = httpStatusesOf(cause);
+    return statuses.length > 0
+      ? statuses
+      : clientsOf(cause).flatMap(({ droppedStatus }) => droppedStatus ?? []);
+  });
 }
-
-const badGateway = 502;
 
 /** A gateway stopped waiting for the provider behind it. Cloudflare says so with 524. */
 const gatewayTimeouts = [504, 524];
@@ -85,7 +85,7 @@ const aborted = /(Abort|FencedOut)Error$|^(ABORT_ERR|ERR_CANCELED|(UND_)?ERR_ABO
 const timedOut = /TimeoutError$|^E(SOCKET)?TIMEDOUT$/;
 
 const brokenConnection =
-  /ConnectionError$|^(ECONN(RESET|ABORTED|ECTION)|EPIPE|ESOCKET|UND_ERR_(SOCKET|(HEADERS|BODY)_TIMEOUT)|ERR_(STREAM_PREMATURE_CLOSE|HTTP2_(STREAM|SESSION)_\w+)|PROTOCOL_CONNECTION_LOST)$/;
+  /(ConnectionError|_(RES|HTTP)_CONTENT_LENGTH_MISMATCH)$|^(ECONN(RESET|ABORTED|ECTION)|EPIPE|ESOCKET|UND_ERR_(SOCKET|(HEADERS|BODY)_TIMEOUT)|ERR_(STREAM_PREMATURE_CLOSE|HTTP2_(STREAM|SESSION)_\w+)|HPE_INVALID_EOF_STATE)$/;
 
 /** A hand-written timeout, or an error that was thrown again without its `cause`, has only its text. */
 const cutOffTexts = [
@@ -107,7 +107,9 @@ function textsOf(thrown: unknown): readonly string[] {
  */
 export function isCutOff(thrown: unknown): boolean {
   const kinds = kindsOf(thrown);
-  if (kinds.some((kind) => neverSent.test(kind))) return false;
+  // A host can also become unreachable while we wait for its answer.
+  if (kinds.some((kind) => neverSent.test(kind)))
+    return readCauses(thrown, ({ syscall }) => [syscall]).includes('read');
   if (kinds.some((kind) => aborted.test(kind) || timedOut.test(kind) || brokenConnection.test(kind)))
     return true;
   // An error status decides, whatever the text beside it says.

@@ -16,23 +16,42 @@ interface Places {
   readonly requestCounts?: readonly string[];
 }
 
-interface Client extends Places {
-  /** The row applies to errors whose field matches. Without it the row applies to all, so also to similar clients. */
-  readonly when?: readonly [field: string, value: RegExp];
-  /** Names and codes with which the service turns a request away because there are too many. */
+/** How a client marks an error: by its `name`, `code`, `type` or `kind`, or else by its message. */
+interface Signs {
+  /** No connection was made. */
+  readonly unconnected?: RegExp;
+  /** The connection broke or timed out, so the request may have arrived. */
+  readonly broken?: RegExp;
+  /** The service turned the request away, because there are too many. */
   readonly throttled?: RegExp;
-  /** Messages that are the only sign of a retry. */
+  /** The service is overloaded or not ready. */
+  readonly unavailable?: RegExp;
+  /** The client has retried by itself. */
   readonly retried?: RegExp;
 }
 
-const clients: Readonly<Record<string, Client>> = {
-  fetch: { responses: ['response'], earlierRequests: ['redirected', 'response.redirected'] },
+interface Client extends Places, Signs {
+  /** The row applies to errors whose field matches. Without it the row applies to all, so also to similar clients. */
+  readonly when?: readonly [field: string, value: RegExp];
+  /** The parts of a message that quote the caller's data. */
+  readonly quotes?: RegExp;
+  /** The status to assume for an outage, where the client has dropped it. */
+  readonly droppedStatus?: number;
+}
+
+const clients: readonly Client[] = Object.values<Client>({
+  fetch: {
+    responses: ['response'],
+    earlierRequests: ['redirected', 'response.redirected'],
+    broken: /^terminated$/,
+  },
   axios: {
     earlierRequests: [
       'request._redirectCount',
       'request._redirectable._redirectCount',
       'config.axios-retry.retryCount',
     ],
+    broken: /^stream has been aborted$/,
   },
   axiosAborted: { when: ['code', /^ERR_CANCELED$/], causes: ['config.signal.reason'] },
   got: {
@@ -42,6 +61,7 @@ const clients: Readonly<Record<string, Client>> = {
       'response.retryCount',
       'response.redirectUrls',
     ],
+    broken: /^ERR_READING_RESPONSE_STREAM$/,
   },
   gaxios: { earlierRequests: ['config.retryConfig.currentRetryAttempt'] },
   superagent: { earlierRequests: ['retries', 'response.redirects'] },
@@ -49,18 +69,66 @@ const clients: Readonly<Record<string, Client>> = {
     responses: ['$metadata', '$response'],
     requestCounts: ['$metadata.attempts'],
     throttled:
-      /Throttl(ing|ed)(Exception)?$|^(ProvisionedThroughputExceeded|RequestLimitExceeded|TooManyRequests|SlowDown)(Exception)?$/,
+      /^([\w.]*Throttl(ing|ed)|ProvisionedThroughputExceeded|RequestLimitExceeded|TooManyRequests|SlowDown)(Exception)?$/,
+    unavailable: /^(ServiceUnavailable|Database(Resuming|Unavailable))(Exception)?$/,
   },
-  stripe: { when: ['type', /^Stripe/], causes: ['detail'], retried: /Request was retried/ },
-  // Supabase also returns `{ data: null, error }`.
-  resend: { when: ['data', /^null$/], causes: ['error'] },
+  stripe: {
+    when: ['type', /^Stripe/],
+    causes: ['detail'],
+    broken: /^StripeConnectionError$/,
+    unavailable: /^StripeRateLimitError$/,
+    retried: /Request was retried/,
+  },
+  stripeErrorPage: { when: ['type', /^StripeAPIError$/], droppedStatus: 502 },
+  // Only the classes of these errors have telling names, and a minifier renames classes.
+  openAi: { broken: /^(Connection error|Request timed out)\.$/ },
+  resend: { broken: /^Unable to fetch data\. The request could not be resolved/ },
+  // Resend and Supabase return `{ data: null, error }`.
+  returnedError: { when: ['data', /^null$/], causes: ['error'] },
+  // No connection, too many of them, a shutdown or a start, and a session that was idle for too long.
+  postgres: { unavailable: /^(0800[01346]|53300|57P0[1235]|25P03)$/ },
+  pg: {
+    unconnected:
+      /^(timeout expired|timeout exceeded when trying to connect|Connection terminated due to connection timeout)$/,
+    broken:
+      /^(Connection terminated unexpectedly|Client has encountered a connection error and is not queryable|Query read timeout)$/,
+  },
+  postgresJs: { broken: /^CONNECTION_CLOSED$/, unavailable: /^CONNECT_TIMEOUT$/ },
+  // PgBouncer has one code for everything, and PostgreSQL uses it for a wrong number of parameters.
+  pgBouncer: {
+    when: ['code', /^08P01$/],
+    broken: /server conn crashed/,
+    unavailable:
+      /_timeout|cannot connect|connect failed|login has been failing|no more connections|shutting down|is disabled/,
+  },
+  mysql: {
+    broken: /^PROTOCOL_CONNECTION_LOST$/,
+    unavailable: /^ER_(CON_COUNT_ERROR|TOO_MANY_USER_CONNECTIONS|SERVER_SHUTDOWN)$/,
+  },
   sequelize: { causes: ['original', 'parent'] },
-  prisma: { causes: ['meta.driverAdapterError'] },
-};
+  prisma: {
+    causes: ['meta.driverAdapterError'],
+    unconnected: /^DatabaseNotReachable$/,
+    broken: /^(P1008|P1017|ConnectionClosed|SocketTimeout)$/,
+    // A full pool shares P2028 with mistakes in the use of a transaction.
+    unavailable:
+      /^(P(1001|1002|2024|2037)|TooManyConnections)$|Unable to start a transaction in the given time|^pool timeout: /,
+    quotes:
+      /(?<=` invocation)(:| in)\n[^{]*\{.*\n(?=\n)|(?<=Invalid value for argument `\w+`:).*(?= Expected)/gs,
+  },
+  ioredis: {
+    broken: /^(Connection is closed\.|Command timed out|Reached the max retries per request limit)/,
+    unavailable: /^(Stream isn't writeable|LOADING |CLUSTERDOWN )/,
+  },
+  mongoDb: {
+    broken: /^MongoNetworkError$/,
+    unavailable: /^Mongo(ServerSelection|oseServerSelection|PoolCleared)Error$/,
+  },
+});
 
 /** The rows that apply to an error. */
 export function clientsOf(cause: Cause): readonly Client[] {
-  return Object.values(clients).filter(({ when }) => when === undefined || matches(when[1], cause[when[0]]));
+  return clients.filter(({ when }) => when === undefined || matches(when[1], cause[when[0]]));
 }
 
 /** What an error holds at the places of that kind. */
@@ -69,6 +137,21 @@ export function valuesAt(cause: Cause, kind: keyof Places): readonly unknown[] {
     .flatMap((client) => client[kind] ?? [])
     .map((path) => path.split('.').reduce<unknown>((holder, field) => Object(holder)[field], cause))
     .filter((value) => value !== undefined && value !== null);
+}
+
+/** Whether an error has that sign in a field that is meant for programs. */
+export function hasCodeFor(cause: Cause, sign: keyof Signs): boolean {
+  const codes = [cause.name, cause.code, cause.type, cause.kind];
+  return clientsOf(cause).some((client) => codes.some((code) => matches(client[sign], code)));
+}
+
+/** Whether an error has that sign, if only in its message or class. */
+export function hasSign(cause: Cause, sign: keyof Signs): boolean {
+  const hints = [cause.message, cause.constructor?.name];
+  return (
+    hasCodeFor(cause, sign) ||
+    clientsOf(cause).some((client) => hints.some((hint) => matches(client[sign], hint)))
+  );
 }
 
 /** Whether a field matches, as text. An object never does. */

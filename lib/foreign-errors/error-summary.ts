@@ -1,4 +1,6 @@
-import { type Cause, causesOf } from './causes.ts';
+import { causesOf, readCauses } from './causes.ts';
+import type { Cause } from './clients.ts';
+import { httpStatusesOf } from './reply.ts';
 import { toError } from './thrown.ts';
 
 const longestMessage = 1_024;
@@ -15,7 +17,7 @@ export function errorSummary(thrown: unknown): { readonly name: string; readonly
 }
 
 /**
- * What follows an error's message: its code, and the class and code of its causes, unless the message names them.
+ * What follows an error's message: its HTTP status and code, and the class and code of its causes, unless it names them.
  * `fetch failed` gets ` (caused by Error ECONNREFUSED)`. The messages of causes stay out: they quote URLs and bodies.
  */
 export function causeNote(error: Error): string {
@@ -27,7 +29,10 @@ export function causeNote(error: Error): string {
   // Of a long chain, the end says most.
   const causes = [...new Set(named)].slice(-mostCausesNamed);
   const notes = [];
-  if (isNews(own?.code)) notes.push(`code ${own?.code}`);
+  const [status] = readCauses(error, httpStatusesOf).map(String);
+  if (status !== undefined && !new RegExp(`\\b${status}\\b`).test(error.message))
+    notes.push(`status ${status}`);
+  if (isNews(own?.code) && own?.code !== status) notes.push(`code ${own?.code}`);
   if (causes.length > 0) notes.push(`caused by ${causes.join(', ')}`);
   return notes.length === 0 ? '' : ` (${notes.join(', ')})`;
 }

@@ -1,5 +1,6 @@
 // The evidence on which an `atMostOnce` step runs again. A wrong "no" asks a person, and a wrong "yes" repeats work.
-import { type Cause, clientsOf, matches, valuesAt } from './clients.ts';
+import { directCausesOf, failedToConnect } from './causes.ts';
+import { type Cause, hasCodeFor, hasSign, matches, valuesAt } from './clients.ts';
 import { httpStatusesOf, retryAfterOf, smtpReplyOf } from './reply.ts';
 import { isNamed } from './thrown.ts';
 
@@ -14,7 +15,7 @@ const mostVisits = 100;
  */
 export function provesNotDone(thrown: unknown): boolean {
   let visits = 0;
-  const weigh = (error: unknown): Evidence => {
+  const weigh = (error: unknown, outer: Cause = {}): Evidence => {
     if (typeof error !== 'object' || error === null) return 'none';
     visits += 1;
     const cause = error as Cause;
@@ -22,11 +23,11 @@ export function provesNotDone(thrown: unknown): boolean {
     const behind = directCausesOf(cause);
     if (isNamed(cause, 'RetryLaterError') || isNamed(cause, 'PoisonMessageError'))
       return behind.every((next) => weigh(next) === 'not-done') ? 'not-done' : 'maybe-done';
-    const own = ownEvidence(cause, behind);
+    const own = ownEvidence(cause, outer, behind);
     if (own === 'maybe-done') return own;
     // Beside a refusal, plain data is its explanation, as in `errors: [{ field: 'zip' }]`.
     const others = behind.map((next) => {
-      const evidence = weigh(next);
+      const evidence = weigh(next, cause);
       return evidence === 'none' && !('stack' in Object(next)) ? own : evidence;
     });
     const [agreed = 'none', disagreement] = new Set(own === 'none' ? others : [own, ...others]);
@@ -40,22 +41,13 @@ export function provesNotDone(thrown: unknown): boolean {
   }
 }
 
-function directCausesOf(error: Cause): readonly unknown[] {
-  const all = [
-    error.cause,
-    ...(Array.isArray(error.errors) ? error.errors : []),
-    ...valuesAt(error, 'causes'),
-  ];
-  return [...new Set(all)].filter((cause) => cause !== undefined && cause !== null);
-}
-
 /** POST ─▶ booked, 303 ─▶ GET ─▶ 404. The error tells only of the last request. */
 function followsEarlierRequest(cause: Cause): boolean {
   const count = (value: unknown) => (Array.isArray(value) ? value.length : Number(value));
   return (
     valuesAt(cause, 'earlierRequests').some((value) => count(value) > 0) ||
     valuesAt(cause, 'requestCounts').some((value) => count(value) > 1) ||
-    clientsOf(cause).some(({ retried }) => matches(retried, cause.message))
+    hasSign(cause, 'retried')
   );
 }
 
@@ -66,31 +58,25 @@ const unconnected =
 const interrupted =
   /(Abort|Timeout|FencedOut|StepUnknown|StepUsage)Error$|^(ECONN(RESET|ABORTED|ECTION)|EPIPE|ETIMEDOUT|ERR_CANCELED|UND_ERR_SOCKET)$/;
 
-function ownEvidence(cause: Cause, behind: readonly unknown[]): Evidence {
+function ownEvidence(cause: Cause, outer: Cause, behind: readonly unknown[]): Evidence {
   const { syscall, name, code } = cause;
   const statuses = httpStatusesOf(cause);
-  if (!statuses.every((status) => isRefusal(status, cause))) return 'maybe-done';
-  if (syscall !== undefined)
-    return matches(/^(connect|getaddrinfo|queryA(aaa)?)$/, syscall) ? 'not-done' : 'maybe-done';
-  if (matches(unconnected, code)) return 'not-done';
+  if (!statuses.every((status) => isRefusal(status, cause, outer))) return 'maybe-done';
+  if (syscall !== undefined) return failedToConnect(cause) ? 'not-done' : 'maybe-done';
+  if (matches(unconnected, code) || hasCodeFor(cause, 'unconnected')) return 'not-done';
   // Clients copy the code of their cause, which knows in which call it arose.
   const isCopied = behind.some((next) => Object(next).code === code);
   if (matches(interrupted, name) || (!isCopied && matches(interrupted, code))) return 'maybe-done';
-  const isRefused = statuses.length > 0 || isThrottled(cause) || (smtpReplyOf(cause) ?? 0) >= 400;
+  const isRefused = statuses.length > 0 || hasCodeFor(cause, 'throttled') || (smtpReplyOf(cause) ?? 0) >= 400;
   return isRefused ? 'not-done' : 'none';
 }
 
 /** A timeout, a conflict with a request that still runs, and a caller that left. */
 const openStatuses = [408, 409, 499];
 
-function isRefusal(status: number, cause: Cause): boolean {
-  // Heroku's router sends a bare 503 while the work goes on.
-  if (status === 503) return retryAfterOf(cause) !== undefined || isThrottled(cause);
-  return status >= 400 && status < 500 && !openStatuses.includes(status);
-}
-
-function isThrottled(cause: Cause): boolean {
-  return clientsOf(cause).some(
-    ({ throttled }) => matches(throttled, cause.name) || matches(throttled, cause.code),
-  );
+function isRefusal(status: number, cause: Cause, outer: Cause): boolean {
+  if (status !== 503) return status >= 400 && status < 500 && !openStatuses.includes(status);
+  // Heroku's router sends a bare 503 while the work goes on. A returned error has its headers beside it.
+  const holder = outer.error === cause ? outer : cause;
+  return retryAfterOf(holder) !== undefined || hasCodeFor(cause, 'throttled');
 }

@@ -5,7 +5,7 @@ function responsesOf(cause: Cause): readonly Cause[] {
   return [cause, ...valuesAt(cause, 'responses')].map((response) => Object(response));
 }
 
-export function isStatus(value: unknown): value is number {
+function isStatus(value: unknown): value is number {
   return typeof value === 'number' && value >= 100 && value < 600;
 }
 

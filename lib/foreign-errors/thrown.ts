@@ -1,6 +1,9 @@
 // Reads what user code or a library threw, which can be any value.
 import { types } from 'node:util';
 import { hide, shown } from '../core/errors.ts';
+import { readCauses } from './causes.ts';
+import { redact } from './redact.ts';
+import { httpStatusesOf } from './reply.ts';
 
 /**
  * Whether something thrown is the error of that name, or a subclass of it, from this copy of the package or
@@ -38,10 +41,11 @@ export function wantedBackAfterSeconds(thrown: unknown): number | undefined {
 /**
  * Whatever was thrown, as an error that is safe to read, log and store. An error comes back as it is, but of a
  * `SyntaxError` only its class and stack, also where it is the cause of another error: `JSON.parse` quotes the text it
- * was given, such as a body. Drizzle's error hides its parameters. Anything else becomes the cause of a new error.
+ * was given, such as a body. URLs and the values of queries are left out too. Anything that is no error
+ * becomes the cause of a new error.
  */
 export function toError(thrown: unknown): Error {
-  if (!isSafeError(thrown)) return new Error(messageOf(thrown), { cause: thrown });
+  if (!isSafeError(thrown)) return new Error(redact(messageOf(thrown)), { cause: thrown });
   try {
     return unquoting(thrown, 0);
   } catch {
@@ -66,7 +70,7 @@ function unquoting(error: Error, depth: number): Error {
 
 /** Nothing where there is nothing to leave out. */
 function copyWithoutQuotes(error: Error, depth: number): Error | undefined {
-  if (error.name === 'SyntaxError') return withFramesOf(error, new SyntaxError('the text cannot be parsed'));
+  if (error.name === 'SyntaxError') return withoutParsedText(error);
   let { cause } = error;
   if (isSafeError(cause)) cause = depth < mostCauses ? unquoting(cause, depth + 1) : undefined;
   if (isFailedQuery(error)) {
@@ -74,7 +78,23 @@ function copyWithoutQuotes(error: Error, depth: number): Error | undefined {
     hide(copy, 'params', error.params);
     return Object.assign(copy, { cause });
   }
-  return cause === error.cause ? undefined : Object.assign(withMessage(error, error.message), { cause });
+  const message = redact(requoted(error, cause), error);
+  if (cause !== error.cause) return Object.assign(withMessage(error, message), { cause });
+  return message === error.message ? undefined : withMessage(error, message);
+}
+
+/** An error often repeats the message of its cause. It then repeats the copy's instead. */
+function requoted({ message, cause }: Error, copy: unknown): string {
+  if (!isSafeError(cause) || !isSafeError(copy) || cause.message === '') return message;
+  return message.replaceAll(cause.message, () => copy.message);
+}
+
+function withoutParsedText(error: Error): Error {
+  const copy = withFramesOf(error, new SyntaxError('the text cannot be parsed'));
+  // The AWS SDK throws the parser's error for a gateway's error page.
+  const [status] = readCauses(error, httpStatusesOf);
+  if (status !== undefined) hide(copy, 'response', { status });
+  return copy;
 }
 
 /** A copy of an error with another message. It keeps the class and the fields, which observers may test. */
@@ -83,7 +103,13 @@ export function withMessage(error: Error, message: string): Error {
   // The getters of a DOMException work on no other object.
   if (!(error instanceof DOMException)) Object.setPrototypeOf(copy, Object.getPrototypeOf(error));
   hide(copy, 'name', error.name);
-  return withFramesOf(error, Object.assign(copy, error, { message }));
+  // Hidden fields too, such as the `response` of got's errors.
+  for (const field of Reflect.ownKeys(error)) {
+    const value = field === 'message' ? message : Reflect.get(error, field);
+    const enumerable = Object.prototype.propertyIsEnumerable.call(error, field);
+    Object.defineProperty(copy, field, { value, enumerable, writable: true, configurable: true });
+  }
+  return withFramesOf(error, copy);
 }
 
 function withFramesOf(error: Error, copy: Error): Error {

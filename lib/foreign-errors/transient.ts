@@ -1,24 +1,13 @@
-import { isNetworkFailure, kindsOf, statusesOf } from './causes.ts';
+import { isNetworkFailure, readCauses, statusesOf } from './causes.ts';
+import { type Cause, hasSign } from './clients.ts';
+import { retryAfterOf, smtpReplyOf } from './reply.ts';
 
-const transientStatuses: readonly number[] = [429, 502, 503, 504];
-
-/** Names and codes with which a service says that it is overloaded or not ready. */
-const unavailable = [
-  // AWS throttles with the status 400.
-  /Throttl(ing|ed)(Exception)?$/,
-  /^(ProvisionedThroughputExceeded|RequestLimitExceeded|TooManyRequests|SlowDown|ServiceUnavailable)(Exception)?$/,
-  // PostgreSQL: no connection, too many connections, shutting down or starting up.
-  /^(0800[01346]|53300|57P0[123])$/,
-  // MySQL: too many connections, shutting down.
-  /^ER_(CON_COUNT_ERROR|TOO_MANY_USER_CONNECTIONS|SERVER_SHUTDOWN)$/,
-  // Prisma: unreachable, timed out, connection closed, no connection free.
-  /^P(1001|1002|1008|1017|2024|2037)$/,
-  /^StripeRateLimitError$/,
-];
+const transientStatuses: readonly unknown[] = [429, 502, 503, 504];
 
 /**
  * Whether an error says that a service is unavailable for now: a refused or broken connection, a timeout, a failed DNS
- * lookup, HTTP 429, 502, 503 or 504, or throttling by AWS. It looks along `cause`, takes any value and never throws.
+ * lookup, HTTP 429, 502, 503 or 504, SMTP 4xx, throttling by AWS, or a database that is down or full. It looks along
+ * `cause`, takes any value and never throws.
  *
  * `fetch` does not throw for a status, so give its response as the `cause` of your error.
  *
@@ -33,7 +22,26 @@ const unavailable = [
 export function isTransient(error: unknown): boolean {
   return (
     isNetworkFailure(error) ||
-    kindsOf(error).some((kind) => unavailable.some((pattern) => pattern.test(kind))) ||
+    readCauses(error, (cause) => [saysUnavailable(cause)]).includes(true) ||
     statusesOf(error).some((status) => transientStatuses.includes(status))
   );
+}
+
+function saysUnavailable(cause: Cause): boolean {
+  const smtpReply = smtpReplyOf(cause) ?? 0;
+  return (
+    (smtpReply >= 400 && smtpReply < 500) ||
+    transientStatuses.includes(cause.code) ||
+    hasSign(cause, 'throttled') ||
+    hasSign(cause, 'unavailable')
+  );
+}
+
+/** The longest wait that a `Retry-After` among the causes asks for, or 0. Never throws. */
+export function retryAfterMillisOf(thrown: unknown, nowMillis: number): number {
+  const waits = readCauses(thrown, (cause) => {
+    const asked = retryAfterOf(cause) ?? 0;
+    return [typeof asked === 'number' ? asked * 1_000 : asked.getTime() - nowMillis];
+  });
+  return Math.max(0, ...waits);
 }

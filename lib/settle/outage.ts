@@ -48,11 +48,13 @@ const fifoReceives = 10;
  * that curve is fitted again at every try, because throttling and duplicates use receives too.
  *
  * @param chance a random number in [0, 1)
+ * @param retryAfterMillis the wait that the service has asked for
  */
 export function outageWaitMillis(
   limits: OutageLimits,
   progress: OutageProgress,
   chance: number,
+  retryAfterMillis = 0,
 ): number | undefined {
   const { maxReceiveCount = Number.POSITIVE_INFINITY } = limits;
   const { receives, waitedMillis } = progress;
@@ -71,7 +73,7 @@ export function outageWaitMillis(
 
   const shortestMillis = Math.max(1_000, limits.minWaitMillis);
   const longestMillis = shortestMillis + Math.max(fastestGrowth, limits.factor) * waitedMillis;
-  const millis = Math.max(shortestMillis, Math.min(fittedMillis, longestMillis));
+  const millis = Math.max(shortestMillis, retryAfterMillis, Math.min(fittedMillis, longestMillis));
   return Math.min(millis * (1 + jitter * chance), leftMillis, longestReturnMillis);
 }
 

@@ -2,6 +2,7 @@ import { warnOnce } from '../core/errors.ts';
 import { isCutOff, originalOf } from '../foreign-errors/causes.ts';
 import { lastErrorOf } from '../foreign-errors/error-summary.ts';
 import { isNamed, toError, wantedBackAfterSeconds } from '../foreign-errors/thrown.ts';
+import { retryAfterMillisOf } from '../foreign-errors/transient.ts';
 import type { Claimed, Delivery, Ending, ReadDelivery } from '../invocation/delivery.ts';
 import { className } from '../message/body.ts';
 import { giveBack } from './give-back.ts';
@@ -45,7 +46,8 @@ export async function waitForOutage(claimed: Claimed<ReadDelivery>, thrown: unkn
     waitedMillis: nowMillis - outageSince,
     ageMillis: nowMillis - claimed.sentAtMillis,
   };
-  const waitMillis = outageWaitMillis(limits, progress, ambient.chance());
+  const retryAfterMillis = retryAfterMillisOf(originalOf(thrown), nowMillis);
+  const waitMillis = outageWaitMillis(limits, progress, ambient.chance(), retryAfterMillis);
   return waitMillis === undefined
     ? parkMessage(claimed, 'outage', error)
     : giveBack(
