@@ -10,12 +10,12 @@ interface Receiver extends LogSource {
 
 interface Consumer extends Receiver {
   readonly queue: IQueue;
-  readonly deadLetterQueue: IQueue;
+  readonly deadLetterQueue?: IQueue | undefined;
 }
 
 /** Without the table, the page cannot tell whose work is done. */
-export function openCommand({ deadLetterQueue, claimTable }: Consumer): string {
-  return `\`npx sqs-once dlq open ${deadLetterQueue.queueName} --table ${claimTable.table.tableName}\``;
+export function openCommand({ queue, deadLetterQueue, claimTable }: Consumer): string {
+  return `\`npx sqs-once dlq open ${(deadLetterQueue ?? queue).queueName} --table ${claimTable.table.tableName}\``;
 }
 
 function logCommand(source: LogSource, event?: OutcomeEventType): string {

@@ -15,6 +15,7 @@ import type { IClaimTable } from './claim-table.ts';
 import { warnOfLogLevel } from './function-logs.ts';
 import type { ConsumerMetric } from './metrics.ts';
 import { outageMetric } from './outage-metric.ts';
+import { needsDeadLetterQueue } from './queue-pair.ts';
 
 export interface ConsumerAlarmsProps {
   readonly queue: IQueue;
@@ -50,6 +51,8 @@ export interface ConsumerAlarmsProps {
   readonly outageThreshold?: number;
 }
 
+type Watched = Omit<ConsumerAlarmsProps, 'deadLetterQueue'>;
+
 const alarmsProps: PropNames<ConsumerAlarmsProps> = {
   queue: true,
   deadLetterQueue: true,
@@ -74,8 +77,11 @@ const nearlyAllInFlight = 100_000;
  * ```
  */
 export class ConsumerAlarms extends Construct {
-  /** A message is waiting for a person. */
-  readonly deadLetters: Alarm;
+  /**
+   * A message is waiting for a person.
+   * @throws ConfigurationError when read, if there is no dead-letter queue.
+   */
+  readonly deadLetters!: Alarm;
   /** There is work and none of it gets done. */
   readonly stalled: Alarm;
   /** Calls of the function fail as a whole and none of its work gets done. */
@@ -97,7 +103,11 @@ export class ConsumerAlarms extends Construct {
   /** All of them. */
   readonly all: readonly Alarm[];
 
-  constructor(scope: Construct, id: string, props: ConsumerAlarmsProps) {
+  constructor(
+    scope: Construct,
+    id: string,
+    props: Omit<ConsumerAlarmsProps, 'deadLetterQueue'> & { readonly deadLetterQueue?: IQueue | undefined },
+  ) {
     super(scope, id);
     expectProps(this, props, alarmsProps);
     const { queue, deadLetterQueue, claimTable, stalledAfter = Duration.minutes(15) } = props;
@@ -109,8 +119,10 @@ export class ConsumerAlarms extends Construct {
 
     if (props.topic) allowAlarms(this, props.topic);
     const advice = describeConsumerAlarms(props);
-    const waiting = deadLetterQueue.metricApproximateNumberOfMessagesVisible(most);
-    this.deadLetters = atOnce('DeadLetters', waiting, advice.deadLetters);
+    const waiting = deadLetterQueue?.metricApproximateNumberOfMessagesVisible(most);
+    const deadLetters = waiting && atOnce('DeadLetters', waiting, advice.deadLetters);
+    if (deadLetters) this.deadLetters = deadLetters;
+    else needsDeadLetterQueue(this, 'deadLetters');
     this.stalled = atOnce('Stalled', stalledMetric(props, stalledAfter), advice.stalled);
     this.crashing = atOnce('Crashing', crashingMetric(props, stalledAfter), advice.crashing);
     const inFlight = queue.metricApproximateNumberOfMessagesNotVisible(most);
@@ -125,7 +137,7 @@ export class ConsumerAlarms extends Construct {
     this.parkFailed = measured('ParkFailed', advice.parkFailed);
     warnOfLogLevel(this, props);
     this.all = [
-      ...[this.deadLetters, this.stalled, this.crashing, this.inFlight, this.tableThrottled],
+      ...[deadLetters, this.stalled, this.crashing, this.inFlight, this.tableThrottled],
       ...[this.parked, this.fencedOut, this.outcomeUnrecorded, this.parkFailed, this.outage],
     ].filter((alarm) => alarm !== undefined);
   }
@@ -135,7 +147,7 @@ export class ConsumerAlarms extends Construct {
  * One burst of errors heals by itself and wakes nobody. The window is an hour because a waiting message is retried
  * only a few times an hour: with a shorter one, the alarm of a quiet queue would go on and off.
  */
-function outageAlarm(scope: Construct, props: ConsumerAlarmsProps, description: string): Alarm | undefined {
+function outageAlarm(scope: Construct, props: Watched, description: string): Alarm | undefined {
   const { outageThreshold: threshold = 1, topic } = props;
   if (known(threshold) !== undefined && !(Number.isInteger(threshold) && threshold >= 1)) {
     throw new ConfigurationError(
@@ -151,7 +163,7 @@ function outageAlarm(scope: Construct, props: ConsumerAlarmsProps, description: 
  * Work is there and none is finished. Age alone cries at every backoff, so deletions count as progress.
  * A disabled mapping shows here.
  */
-function stalledMetric(props: ConsumerAlarmsProps, period: Duration): MathExpression {
+function stalledMetric(props: Watched, period: Duration): MathExpression {
   return new MathExpression({
     label: 'stalled',
     expression: `IF(deleted < 1 AND age > ${period.toSeconds()}, 1, 0)`,
@@ -168,7 +180,7 @@ function stalledMetric(props: ConsumerAlarmsProps, period: Duration): MathExpres
  * three times, so a function that dies while loading soon shows no age, only errors. An expression of its
  * own, because without calls there are no errors, not even zero, and it must not blind the other.
  */
-function crashingMetric(props: ConsumerAlarmsProps, period: Duration): MathExpression {
+function crashingMetric(props: Watched, period: Duration): MathExpression {
   return new MathExpression({
     label: 'crashing',
     expression: 'IF(deleted < 1 AND errors > 0, 1, 0)',

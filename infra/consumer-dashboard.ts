@@ -18,7 +18,7 @@ import { type ConsumerMetric, consumerMetrics, metricOf } from './metrics.ts';
 
 export interface ConsumerDashboardProps {
   readonly queue: IQueue;
-  readonly deadLetterQueue: IQueue;
+  readonly deadLetterQueue: IQueue | undefined;
   readonly claimTable: IClaimTable;
   readonly function: IFunction;
   readonly alarms: ConsumerAlarms;
@@ -50,7 +50,7 @@ export class ConsumerDashboard extends Construct {
       new AlarmStatusWidget({ title, alarms: [...props.alarms.all], width: 24, height: 2 }),
     );
     const markdown = `Messages in the dead-letter queue? ${openCommand(props)} shows why, and redrives them.`;
-    this.dashboard.addWidgets(new TextWidget({ markdown, width: 24, height: 1 }));
+    if (props.deadLetterQueue) this.dashboard.addWidgets(new TextWidget({ markdown, width: 24, height: 1 }));
     this.dashboard.addWidgets(cameIn(props), becameOf(props), duplicates(props));
     this.dashboard.addWidgets(inFlight(props), parked(props), oldest(props));
     this.dashboard.addWidgets(outage(props));
@@ -96,8 +96,11 @@ function inFlight({ queue }: ConsumerDashboardProps): IWidget {
 }
 
 function parked(props: ConsumerDashboardProps): IWidget {
+  if (props.deadLetterQueue === undefined && props.metricsScope === undefined) {
+    return new TextWidget({ ...third, markdown: '### Parked\nThe construct knows of no dead-letter queue.' });
+  }
   return graph('Parked', [
-    props.deadLetterQueue.metricApproximateNumberOfMessagesVisible({
+    props.deadLetterQueue?.metricApproximateNumberOfMessagesVisible({
       ...most,
       label: 'in the dead-letter queue',
     }),
@@ -108,7 +111,7 @@ function parked(props: ConsumerDashboardProps): IWidget {
 function oldest({ queue, deadLetterQueue }: ConsumerDashboardProps): IWidget {
   return graph('Oldest message, seconds', [
     queue.metricApproximateAgeOfOldestMessage({ ...most, label: 'in the queue' }),
-    deadLetterQueue.metricApproximateAgeOfOldestMessage({ ...most, label: 'in the dead-letter queue' }),
+    deadLetterQueue?.metricApproximateAgeOfOldestMessage({ ...most, label: 'in the dead-letter queue' }),
   ]);
 }
 
@@ -129,6 +132,7 @@ function ours(
   });
 }
 
-function graph(title: string, left: IMetric[]): GraphWidget {
+function graph(title: string, metrics: (IMetric | undefined)[]): GraphWidget {
+  const left = metrics.filter((metric) => metric !== undefined);
   return new GraphWidget({ ...third, title, left, leftYAxis: { min: 0 } });
 }

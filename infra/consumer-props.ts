@@ -62,18 +62,18 @@ export interface IdempotentConsumerProps extends BundledFunctionProps, ConsumerQ
   readonly entry?: string;
   /**
    * A function of your own. One function serves one consumer: its environment names one queue. Variables that begin
-   * with `SQS_ONCE_` are set here.
+   * with `SQS_ONCE_` are set here. If this app has an event source mapping from the queue to it, that is kept unchanged.
    * @default - made from `entry`
    */
   readonly function?: IFunction;
   /**
-   * A source queue of your own, with a dead-letter queue.
+   * A source queue of your own, with or without a dead-letter queue. It is not changed.
    * @default - made here
    */
   readonly queue?: IQueue;
   /**
    * A dead-letter queue of your own, of the same type as the source queue.
-   * @default - that of `queue`, or made here
+   * @default - that of `queue` if it has one; without `queue`, made here
    */
   readonly deadLetterQueue?: IQueue;
   /**
@@ -94,7 +94,7 @@ export interface IdempotentConsumerProps extends BundledFunctionProps, ConsumerQ
    */
   readonly maxBatchingWindow?: Duration;
   /**
-   * The most calls of the function that run at once for this queue: 2 to 1,000. Needed with
+   * The most calls of the function that run at once for this queue: 2 to 1,000. Advised with
    * `reservedConcurrentExecutions`, and at most as large.
    * @default - as many as Lambda starts
    */
@@ -106,8 +106,8 @@ export interface IdempotentConsumerProps extends BundledFunctionProps, ConsumerQ
   readonly provisionedPollers?: ProvisionedPollerConfig;
 
   /**
-   * Runs of the handler a message gets before it is parked.
-   * @default - the consumer's own: 5
+   * Runs of the handler a message gets before it is parked. If you give it, the queue's own policy no longer times the retries.
+   * @default - the consumer's own: 5, or the queue's policy where that has fewer than 15 receives or no dead-letter queue
    */
   readonly maxAttempts?: number;
   /**

@@ -5,14 +5,15 @@ import { functionBehind, functionSettings, queueSettings } from './checks/settin
 import { type ConsumerParts, claimRetentionSeconds } from './checks/wiring.ts';
 import type { IClaimTable } from './claim-table.ts';
 import type { IdempotentConsumerProps } from './consumer-props.ts';
+import { mappingWithoutPartialResponses } from './mapping.ts';
 
 /** What the runtime reads from its environment. */
 export type Environment = Readonly<Record<`SQS_ONCE_${string}`, string>>;
 
-/** A number that is only settled at synth, when nothing can change the queues any more; may be a token even then. */
-function atSynth(number: () => unknown): string {
+/** A value that is only settled at synth, when nothing can change the queues any more; may be a token even then. */
+function atSynth(value: () => unknown): string {
   const produce = (): unknown => {
-    const now = number();
+    const now = value();
     return typeof now === 'number' ? asText(now) : now;
   };
   return Token.asString(Lazy.uncachedAny({ produce }));
@@ -81,9 +82,9 @@ export function consumerEnvironment(
   return {
     SQS_ONCE_TABLE: parts.claimTable.table.tableName,
     SQS_ONCE_QUEUE_URL: parts.queue.queueUrl,
-    SQS_ONCE_DLQ_URL: parts.deadLetterQueue.queueUrl,
+    ...(parts.deadLetterQueue && { SQS_ONCE_DLQ_URL: parts.deadLetterQueue.queueUrl }),
     SQS_ONCE_RETENTION_SECONDS: atSynth(() => claimRetentionSeconds(parts, props)),
-    SQS_ONCE_PARTIAL_RESPONSES: 'true',
+    SQS_ONCE_PARTIAL_RESPONSES: atSynth(() => String(mappingWithoutPartialResponses(parts) === undefined)),
     ...maxReceiveCount(parts, props),
     ...(props.maxAttempts !== undefined && { SQS_ONCE_MAX_ATTEMPTS: asText(props.maxAttempts) }),
     ...(props.leaseSeconds !== undefined && { SQS_ONCE_LEASE_SECONDS: asText(props.leaseSeconds) }),

@@ -1,21 +1,22 @@
 import { Duration } from 'aws-cdk-lib';
 import type { Dashboard, Metric, MetricOptions } from 'aws-cdk-lib/aws-cloudwatch';
 import type { Grant, IGrantable } from 'aws-cdk-lib/aws-iam';
-import { CfnEventSourceMapping, type IFunction } from 'aws-cdk-lib/aws-lambda';
+import type { IFunction } from 'aws-cdk-lib/aws-lambda';
 import type { IQueue } from 'aws-cdk-lib/aws-sqs';
 import { Construct } from 'constructs';
 import { ConfigurationError } from '../lib/core/errors.ts';
 import { bundledFunction } from './bundled-function.ts';
 import { warnIfLoop } from './checks/follow-up-loop.ts';
 import { warnIfUnreachable } from './checks/network.ts';
-import { allowLargeFifoBatches, allowLongTimeout } from './checks/outdated-rules.ts';
+import { allowLongTimeout } from './checks/outdated-rules.ts';
 import { refuseProps } from './checks/refuse-consumer.ts';
-import { refuseFunctionSettings, refuseOtherMappings } from './checks/refuse-props.ts';
+import { refuseFunctionSettings } from './checks/refuse-props.ts';
 import type { AnyTable } from './checks/refuse-table.ts';
+import { refuseWiring } from './checks/refuse-wiring.ts';
 import { queueSettings } from './checks/settings.ts';
-import { defaults } from './checks/sums.ts';
 import { warnOf } from './checks/warnings.ts';
-import { refuseWiring, wiringOf } from './checks/wiring.ts';
+import { type ConsumerParts, wiringOf } from './checks/wiring.ts';
+import { warnOfWiring } from './checks/wiring-warnings.ts';
 import { ClaimTable, type IClaimTable } from './claim-table.ts';
 import { ConsumerAlarms } from './consumer-alarms.ts';
 import { ConsumerDashboard } from './consumer-dashboard.ts';
@@ -27,14 +28,15 @@ import {
   refuseEnvironment,
   setEnvironment,
 } from './environment.ts';
+import { ensureMapping } from './mapping.ts';
 import { type ConsumerMetric, metricOf } from './metrics.ts';
 import { grantCommit, grantRedrive, grantSend } from './permissions.ts';
-import { queuePair } from './queue-pair.ts';
+import { needsDeadLetterQueue, queuePair } from './queue-pair.ts';
 
 /**
  * A consumer that cannot lose a message: source queue, dead-letter queue, claim table, function, their
- * wiring, rights, alarms and a dashboard. What cannot work is refused, at the latest at synth, with the value
- * got, the value allowed and the sum.
+ * wiring, rights, alarms and a dashboard. It also takes a `queue` and a `function` that exist, with their event source
+ * mapping. Synth refuses settings that lose messages or that AWS refuses, and warns of other weak ones.
  *
  * @throws ConfigurationError when the props contradict each other or Lambda's and SQS's limits.
  * @example
@@ -47,12 +49,14 @@ import { queuePair } from './queue-pair.ts';
 export class IdempotentConsumer extends Construct {
   /** The source queue. */
   readonly queue: IQueue;
-  readonly deadLetterQueue: IQueue;
+  /** @throws ConfigurationError when read, if the `queue` that you gave has no dead-letter queue. */
+  readonly deadLetterQueue!: IQueue;
   readonly claimTable: IClaimTable;
   readonly function: IFunction;
   readonly alarms: ConsumerAlarms;
   /** Absent with `dashboard: false`. */
   readonly dashboard: Dashboard | undefined;
+  private readonly consumerParts: ConsumerParts & { readonly claimTable: IClaimTable };
   private readonly metricsScope: string | undefined;
 
   constructor(scope: Construct, id: string, props: IdempotentConsumerProps) {
@@ -66,12 +70,14 @@ export class IdempotentConsumer extends Construct {
     this.function = this.functionOf(props);
     const pair = queuePair(this, props, this.function);
     this.queue = pair.queue;
-    this.deadLetterQueue = pair.deadLetterQueue;
+    if (pair.deadLetterQueue) this.deadLetterQueue = pair.deadLetterQueue;
+    else needsDeadLetterQueue(this, 'deadLetterQueue');
+    this.consumerParts = { construct: this, ...pair, function: this.function, claimTable: this.claimTable };
     this.metricsScope = props.metrics === true ? props.scope : undefined;
 
-    this.receiveMessages(props);
+    ensureMapping(this.consumerParts, props);
     this.grantWork();
-    const environment = consumerEnvironment(this, props);
+    const environment = consumerEnvironment(this.consumerParts, props);
     setEnvironment(this.function, environment);
 
     this.alarms = new ConsumerAlarms(this, 'Alarms', { ...this.watched(), ...this.alarmOptions(props) });
@@ -84,24 +90,28 @@ export class IdempotentConsumer extends Construct {
             ...(typeof props.dashboard === 'object' && { dashboard: props.dashboard }),
           }).dashboard;
 
-    warnOf(this, props);
+    warnOf(this.consumerParts, props);
     warnIfUnreachable(this, this.function, 'DynamoDB');
     warnIfUnreachable(this, this.function, 'SQS');
     allowLongTimeout(this.function);
     this.node.addValidation({
-      validate: () => [
-        ...refuseFunctionSettings(this.function),
-        ...refuseOtherMappings(this.function),
-        ...refuseWiring(wiringOf(this, props)),
-        ...refuseEnvironment(this.function, environment),
-        ...refuseBroughtVariables(this.function, consumerVariables),
-      ],
+      validate: () => {
+        // Only now have all aspects run.
+        const wiring = wiringOf(this.consumerParts, props);
+        warnOfWiring(this.consumerParts, props, wiring);
+        return [
+          ...refuseFunctionSettings(this.function),
+          ...refuseWiring(wiring),
+          ...refuseEnvironment(this.function, environment),
+          ...refuseBroughtVariables(this.function, consumerVariables),
+        ];
+      },
     });
   }
 
   /** Lets somebody send messages to the consumer. */
   grantSendMessages(grantee: IGrantable): Grant {
-    if (grantee.grantPrincipal === this.function.grantPrincipal) warnIfLoop(this, this.queue);
+    if (grantee.grantPrincipal === this.function.grantPrincipal) warnIfLoop(this.consumerParts, this.queue);
     return grantSend(this.queue, grantee);
   }
 
@@ -110,11 +120,15 @@ export class IdempotentConsumer extends Construct {
    * consumer: Lambda stops such a chain after about 16 invocations.
    */
   grantFollowUps(queue: IQueue): Grant {
-    warnIfLoop(this, queue);
+    warnIfLoop(this.consumerParts, queue);
     return grantSend(queue, this.function);
   }
 
-  /** Lets a person or a job read, redrive and drop dead letters, and answer for a step (`sqs-once dlq`). */
+  /**
+   * Lets a person or a job read, redrive and drop dead letters, and answer for a step (`sqs-once dlq`).
+   *
+   * @throws ConfigurationError if there is no dead-letter queue.
+   */
   grantRedrive(grantee: IGrantable): Grant {
     return grantRedrive(this, grantee);
   }
@@ -139,34 +153,15 @@ export class IdempotentConsumer extends Construct {
   }
 
   /**
-   * Spelled out, because the CDK's own event source refuses what Lambda has allowed since: more than 2,000 pollers, and
-   * FIFO batches above ten.
-   */
-  private receiveMessages(props: IdempotentConsumerProps): void {
-    const { maxBatchingWindow, maxConcurrency, provisionedPollers } = props;
-    const mapping = new CfnEventSourceMapping(this, 'Messages', {
-      functionName: this.function.functionName,
-      eventSourceArn: this.queue.queueArn,
-      // Without it Lambda ignores which messages failed and deletes the whole batch. No prop turns it off.
-      functionResponseTypes: ['ReportBatchItemFailures'],
-      batchSize: props.batchSize ?? defaults.batchSize,
-      ...(maxBatchingWindow && { maximumBatchingWindowInSeconds: maxBatchingWindow.toSeconds() }),
-      ...(maxConcurrency !== undefined && { scalingConfig: { maximumConcurrency: maxConcurrency } }),
-      ...(provisionedPollers && { provisionedPollerConfig: provisionedPollers }),
-    });
-    if (this.queue.fifo && provisionedPollers) allowLargeFifoBatches(mapping);
-    if (this.function.role !== undefined) this.queue.grantConsumeMessages(this.function);
-  }
-
-  /**
    * The function may park into the dead-letter queue and never send to the source queue: a message put off by
    * sending it anew would lose its receive count, and Lambda's loop detection would drop it.
    */
   private grantWork(): void {
     // A function imported by its name has no role to add rights to; the warning says which it needs.
     if (this.function.role === undefined) return;
+    this.queue.grantConsumeMessages(this.function);
     this.claimTable.grantClaims(this.function);
-    grantSend(this.deadLetterQueue, this.function);
+    if (this.consumerParts.deadLetterQueue) grantSend(this.deadLetterQueue, this.function);
   }
 
   private measured() {
@@ -174,7 +169,7 @@ export class IdempotentConsumer extends Construct {
   }
 
   private watched() {
-    const { queue, deadLetterQueue, claimTable } = this;
+    const { queue, deadLetterQueue, claimTable } = this.consumerParts;
     return { queue, deadLetterQueue, claimTable, function: this.function, ...this.measured() };
   }
 

@@ -12,7 +12,7 @@ const usualMaxReceiveCount = 50;
 
 export interface QueuePair {
   readonly queue: IQueue;
-  readonly deadLetterQueue: IQueue;
+  readonly deadLetterQueue: IQueue | undefined;
 }
 
 /** The two queues: yours where given, made where not. */
@@ -22,16 +22,24 @@ export function queuePair(scope: Construct, props: IdempotentConsumerProps, fn: 
   return { queue: madeQueue(scope, props, fn, deadLetterQueue), deadLetterQueue };
 }
 
-function deadLetterQueueOf(queue: IQueue, props: IdempotentConsumerProps): IQueue {
-  const own = queue instanceof Queue ? queue.deadLetterQueue?.queue : undefined;
-  const deadLetterQueue = props.deadLetterQueue ?? own;
-  if (deadLetterQueue === undefined) {
-    throw new ConfigurationError(
-      `queue is ${queue.node.path}, which has no dead-letter queue that can be seen; ` +
-        'give deadLetterQueue, the queue its redrive policy names',
-    );
-  }
-  return deadLetterQueue;
+/** None is made for a queue that has none: parking there would end retries that now last until the message expires. */
+function deadLetterQueueOf(queue: IQueue, props: IdempotentConsumerProps): IQueue | undefined {
+  return props.deadLetterQueue ?? (queue instanceof Queue ? queue.deadLetterQueue?.queue : undefined);
+}
+
+/** Makes reading a member an error that names the cause. Its public type cannot become optional without breaking programs. */
+export function needsDeadLetterQueue<Owner extends Construct>(
+  owner: Owner,
+  member: keyof Owner & string,
+): void {
+  Object.defineProperty(owner, member, {
+    enumerable: false,
+    get: () => {
+      throw new ConfigurationError(
+        `[${owner.node.path}] there is no ${member}, because the queue has no dead-letter queue that can be seen; give the prop deadLetterQueue`,
+      );
+    },
+  });
 }
 
 function madeDeadLetterQueue(scope: Construct, props: IdempotentConsumerProps): Queue {

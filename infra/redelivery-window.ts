@@ -29,6 +29,9 @@ export interface RedeliveryPath {
   readonly visibilityTimeoutSeconds?: number;
 }
 
+/** The part of a path for a queue that has no dead-letter queue. */
+export const withoutDeadLetterQueue = { deadLetterRetentionSeconds: 0, redrives: 0 };
+
 export interface RedeliveryWindow {
   readonly seconds: number;
   /** The sum in words, for errors and for people. */
@@ -85,6 +88,7 @@ function passSeconds({ fifo, retentionSeconds, deadLetterRetentionSeconds }: Red
 
 function passInWords(path: RedeliveryPath): string {
   const inSource = durationInWords(path.retentionSeconds);
+  if (path.deadLetterRetentionSeconds === 0) return `${inSource} in the queue`;
   const inDeadLetterQueue = durationInWords(path.deadLetterRetentionSeconds);
   return path.fifo
     ? `(${inSource} in the queue + ${inDeadLetterQueue} in the dead-letter queue, where a FIFO message's clock starts anew)`

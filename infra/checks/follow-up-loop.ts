@@ -10,11 +10,11 @@ const targets = processWide('follow-up targets', () => new WeakMap<IQueue, reado
 /** Records that the consumer sends to `target`, and warns if messages can come back from there to its own queue. */
 export function warnIfLoop(consumer: ConsumerParts, target: IQueue): void {
   targets.set(consumer.queue, [...(targets.get(consumer.queue) ?? []), target]);
-  runAtSynth(consumer, () => {
+  runAtSynth(consumer.construct, () => {
     const isAllowed = functionResource(consumer.function)?.recursiveLoop === 'Allow';
     if (isAllowed || !leadsTo(target, consumer.queue)) return;
     warn(
-      consumer,
+      consumer.construct,
       'followUpLoop',
       `follow-ups to ${target.node.path} come back to this function. Lambda stops such a chain after about 16 invocations, ` +
         'and the message ends in the dead-letter queue. To wait, throw RetryLaterError. For a longer chain that is sure to end, ' +

@@ -2,9 +2,9 @@ import { hasMethods, unknownName } from '../../lib/core/checks.ts';
 import { shown } from '../../lib/core/errors.ts';
 import type { IdempotentConsumerProps } from '../consumer-props.ts';
 import { functionProps, type KnownProps, refuseCommon, refuseShapes } from './refuse-props.ts';
+import { refuseReceives } from './refuse-wiring.ts';
 import { known, knownSeconds, queueSettings } from './settings.ts';
 import { leastMaxReceiveCount, mostReceives } from './sums.ts';
-import { refuseReceives } from './wiring.ts';
 
 /** Why these props cannot work, before anything is made from them: each the value got and the value allowed. */
 export function refuseProps(props: IdempotentConsumerProps): string[] {
@@ -149,7 +149,7 @@ function refuseAttempts(props: IdempotentConsumerProps): string[] {
     maxAttempts,
     batchSize: known(props.batchSize),
   });
-  if (least > mostReceives) {
+  if (least > mostReceives && props.queue === undefined && props.maxReceiveCount === undefined) {
     refusals.push(
       `maxAttempts is ${maxAttempts}, which needs a maxReceiveCount of ${least}; give fewer: SQS counts to ${mostReceives}`,
     );

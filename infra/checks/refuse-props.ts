@@ -1,5 +1,5 @@
 import { type Duration, Token } from 'aws-cdk-lib';
-import { CfnEventSourceMapping, type IFunction } from 'aws-cdk-lib/aws-lambda';
+import type { IFunction } from 'aws-cdk-lib/aws-lambda';
 import { Construct } from 'constructs';
 import { deployableChecks, hasMethods, refusalOf, unknownName } from '../../lib/core/checks.ts';
 import { ConfigurationError, shown } from '../../lib/core/errors.ts';
@@ -215,23 +215,6 @@ function refuseLongRetention(props: CommonProps): string[] {
 function refuseMetrics(props: CommonProps): string[] {
   if (props.metrics !== true || props.scope !== undefined) return [];
   return ['metrics is true without scope; give the scope the handler uses: its metrics carry that name'];
-}
-
-/**
- * `SQS_ONCE_PARTIAL_RESPONSES` holds for the whole function, so all its SQS event sources must report failures. Sources
- * of other services have a starting position or the queues of a broker.
- */
-export function refuseOtherMappings(fn: IFunction): string[] {
-  const isCareless = ({ startingPosition, queues, functionResponseTypes = [] }: CfnEventSourceMapping) =>
-    startingPosition === undefined &&
-    queues === undefined &&
-    !functionResponseTypes.includes('ReportBatchItemFailures');
-  const mappings = fn.node.findAll().filter((child) => child instanceof CfnEventSourceMapping);
-  return mappings.some(isCareless)
-    ? [
-        'the function has another SQS event source without reportBatchItemFailures; set it there too, or Lambda deletes the messages that fail',
-      ]
-    : [];
 }
 
 /** Why a function cannot do this work, as CloudFormation will get it. */

@@ -105,9 +105,13 @@ export interface RedriveSettings {
 /** SQS's own defaults, for what a template leaves out. */
 const sqsDefaults = { retentionSeconds: 345_600, visibilityTimeoutSeconds: 30, delaySeconds: 0 };
 
+export function queueResource(queue: IQueue): CfnQueue | undefined {
+  return resourceOf(queue, isCfn(CfnQueue));
+}
+
 /** The settings of a queue in this app, or undefined for one outside it. */
 export function queueSettings(queue: IQueue): QueueSettings | undefined {
-  const resource = resourceOf(queue, isCfn(CfnQueue));
+  const resource = queueResource(queue);
   if (resource === undefined) return undefined;
   const known = (value: unknown, otherwise: number): number | undefined =>
     value === undefined ? otherwise : knownNumber(resource, value);

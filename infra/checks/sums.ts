@@ -21,17 +21,50 @@ export function leastVisibilityTimeoutSeconds(call: {
   return 6 * call.functionTimeoutSeconds + call.batchingWindowSeconds;
 }
 
+interface Limits {
+  readonly fifo: boolean;
+  readonly maxAttempts: number | undefined;
+  readonly batchSize: number | undefined;
+}
+
 /**
  * A receive is not an attempt: throttled calls and bounced duplicates cost receives too, so SQS's own limit
  * must lie well above ours. On FIFO each failure of a group's head returns its followers, which costs every
  * message of the batch a receive.
  */
-export function leastMaxReceiveCount(limits: {
-  readonly fifo: boolean;
-  readonly maxAttempts: number | undefined;
-  readonly batchSize: number | undefined;
-}): number {
+export function leastMaxReceiveCount(limits: Limits): number {
   const { maxAttempts = defaults.maxAttempts, batchSize = defaults.batchSize } = limits;
   const followers = limits.fifo ? Math.min(batchSize, mostOfAGroup) : 0;
   return maxAttempts * Math.max(3, followers);
+}
+
+const ampleReceives = 15;
+
+/** The least that AWS recommends for a queue that Lambda reads. */
+const recommendedReceives = 5;
+
+/**
+ * A better `maxReceiveCount`, in words, or undefined if it is high enough. A queue whose own policy times the retries is
+ * never advised to have so many receives that our defaults take over: five attempts could end sooner.
+ */
+export function adviseReceives(
+  maxReceiveCount: number,
+  limits: Limits,
+): { readonly count: string; readonly why: string } | undefined {
+  const notAttempts = 'throttled invocations and returned duplicates count as receives too';
+  if (limits.maxAttempts === undefined && maxReceiveCount < ampleReceives) {
+    if (maxReceiveCount >= recommendedReceives) return undefined;
+    return { count: `a number from ${recommendedReceives} to ${ampleReceives - 1}`, why: notAttempts };
+  }
+  const { maxAttempts = defaults.maxAttempts } = limits;
+  const least = leastMaxReceiveCount(limits);
+  if (maxReceiveCount >= Math.min(least, mostReceives)) return undefined;
+  const why =
+    least === 3 * maxAttempts
+      ? `3 × maxAttempts of ${maxAttempts}, because ${notAttempts}`
+      : `maxAttempts of ${maxAttempts} × ${least / maxAttempts} messages of a group in one batch, because each failure of the first returns the others`;
+  return {
+    count: least > mostReceives ? `${mostReceives}, the most that SQS allows` : `at least ${least}`,
+    why,
+  };
 }

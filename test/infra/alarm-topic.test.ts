@@ -1,5 +1,5 @@
 // An alarm may publish to its topic, or synth says why it may not.
-import { App, Stack, Validations } from 'aws-cdk-lib';
+import { App, Stack } from 'aws-cdk-lib';
 import { Template } from 'aws-cdk-lib/assertions';
 import { PolicyDocument, ServicePrincipal } from 'aws-cdk-lib/aws-iam';
 import { Alias, Key } from 'aws-cdk-lib/aws-kms';
@@ -7,7 +7,7 @@ import { type CfnTopic, CfnTopicPolicy, type ITopic, Topic, TopicPolicy } from '
 import { expect, it } from 'vitest';
 import { ShopStack } from '../../infra/example/shop-stack.ts';
 import { IdempotentReceiver } from '../../infra/idempotent-receiver.ts';
-import { consumerIn, inlineFunction, newStack, warnings } from './stack.ts';
+import { acknowledge, consumerIn, inlineFunction, isOldCdk, newStack, warnings } from './stack.ts';
 
 /** The statements for CloudWatch in the stack's topic and key policies. */
 function grantsIn(stack: Stack): { Sid: string }[] {
@@ -24,17 +24,20 @@ const publish = {
   Resource: { Ref: expect.stringMatching('^OnCall') },
 };
 
-it.each([true, false])('the example grants once, and has a subscriber (minimizePolicies: %s)', (minimize) => {
-  const app = new App({
-    context: { 'aws:cdk:bundling-stacks': [], '@aws-cdk/aws-iam:minimizePolicies': minimize },
-  });
-  const stack = new ShopStack(app, 'Shop', {
-    gatewayUrl: 'https://example.com',
-    alarmEmail: 'me@example.com',
-  });
-  expect(grantsIn(stack)).toMatchObject([publish]);
-  Template.fromStack(stack).hasResourceProperties('AWS::SNS::Subscription', { Endpoint: 'me@example.com' });
-});
+it.skipIf(isOldCdk).each([true, false])(
+  'the example grants once, and has a subscriber (minimizePolicies: %s)',
+  (minimize) => {
+    const app = new App({
+      context: { 'aws:cdk:bundling-stacks': [], '@aws-cdk/aws-iam:minimizePolicies': minimize },
+    });
+    const stack = new ShopStack(app, 'Shop', {
+      gatewayUrl: 'https://example.com',
+      alarmEmail: 'me@example.com',
+    });
+    expect(grantsIn(stack)).toMatchObject([publish]);
+    Template.fromStack(stack).hasResourceProperties('AWS::SNS::Subscription', { Endpoint: 'me@example.com' });
+  },
+);
 
 it('a topic without a policy keeps the default, on which other publishers rely', () => {
   const stack = newStack();
@@ -60,7 +63,7 @@ it('two topics under one policy get statements with different ids, as SNS requir
   const topics = [new Topic(stack, 'OnCallDay'), new Topic(stack, 'OnCallNight')];
   new TopicPolicy(stack, 'Own', { topics });
   for (const [index, alarmTopic] of topics.entries()) {
-    consumerIn(new Stack(stack.node.root, `Team${index}`, { env: stack.env }), { alarmTopic });
+    consumerIn(new Stack(stack.node.root, `Team${index}`, { env: alarmTopic.env }), { alarmTopic });
   }
   const grants = grantsIn(stack);
   expect(grants).toMatchObject([publish, publish]);
@@ -118,7 +121,7 @@ it.each<[string, (stack: Stack) => ITopic]>([
 it('the warning can be acknowledged on the consumer', () => {
   const said = warnings((stack) => {
     const consumer = consumerIn(stack, { alarmTopic: importedFrom('eu-north-1')(stack) });
-    Validations.of(consumer).acknowledge({ id: 'sqs-once:alarmTopicPolicy', reason: 'Checked.' });
+    acknowledge(consumer, 'sqs-once:alarmTopicPolicy');
   });
   expect(said).toEqual([]);
 });

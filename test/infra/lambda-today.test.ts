@@ -2,13 +2,13 @@
 import { Duration } from 'aws-cdk-lib';
 import { Match, Template } from 'aws-cdk-lib/assertions';
 import { SecurityGroup, Subnet } from 'aws-cdk-lib/aws-ec2';
-import { CapacityProvider, RecursiveLoop, Runtime } from 'aws-cdk-lib/aws-lambda';
+import { CapacityProvider, RecursiveLoop, Runtime, RuntimeFamily } from 'aws-cdk-lib/aws-lambda';
 import { Queue } from 'aws-cdk-lib/aws-sqs';
 import { Construct } from 'constructs';
 import { describe, expect, it } from 'vitest';
 import { IdempotentConsumer } from '../../infra/idempotent-consumer.ts';
 import { IdempotentReceiver } from '../../infra/idempotent-receiver.ts';
-import { consumerIn, inlineFunction, newStack, refusal, templateOf, warnings } from './stack.ts';
+import { consumerIn, inlineFunction, isOldCdk, newStack, refusal, templateOf, warnings } from './stack.ts';
 
 const { seconds, minutes } = Duration;
 
@@ -28,7 +28,7 @@ describe('a function', () => {
     expect(receiver).toContain(said);
   });
 
-  it('may run for 90 minutes on Lambda Managed Instances', () => {
+  it.skipIf(isOldCdk)('may run for 90 minutes on Lambda Managed Instances', () => {
     const stack = newStack();
     const instances = new CapacityProvider(stack, 'Instances', {
       subnets: [Subnet.fromSubnetId(stack, 'Subnet', 'subnet-1')],
@@ -43,14 +43,15 @@ describe('a function', () => {
     });
   });
 
-  it('is refused where it is a durable one, with what to do instead', () => {
+  it.skipIf(isOldCdk)('is refused where it is a durable one, with what to do instead', () => {
     const durableConfig = { executionTimeout: Duration.days(1) };
     const message = refusal((stack) => consumerIn(stack, {}, { durableConfig }));
     expect(message).toContain('the function is a durable function');
     expect(message).toContain('start the durable one from it');
   });
 
-  it.each([Runtime.NODEJS_22_X, Runtime.NODEJS_24_X, Runtime.NODEJS_26_X])('may run on %s', (runtime) => {
+  it.each([22, 24, 26])('may run on Node.js %i', (major) => {
+    const runtime = new Runtime(`nodejs${major}.x`, RuntimeFamily.NODEJS);
     const stack = newStack();
     stack.node.setContext('aws:cdk:bundling-stacks', []);
     new IdempotentConsumer(stack, 'Payments', { entry: 'test/infra/handlers/pay.ts', runtime });

@@ -2,7 +2,6 @@ import { Duration, RemovalPolicy, type Stack } from 'aws-cdk-lib';
 import { Template } from 'aws-cdk-lib/assertions';
 import { AttributeType, Table, TableV2 } from 'aws-cdk-lib/aws-dynamodb';
 import { type FunctionProps, Runtime } from 'aws-cdk-lib/aws-lambda';
-import { SqsEventSource } from 'aws-cdk-lib/aws-lambda-event-sources';
 import { CfnQueue, Queue } from 'aws-cdk-lib/aws-sqs';
 import { describe, expect, it } from 'vitest';
 import { ClaimTable } from '../../infra/claim-table.ts';
@@ -20,32 +19,15 @@ const days = Duration.days;
 /** What is wrong, and the sentence it must be refused with: the value got and the value that would do. */
 const wrong: [title: string, IdempotentConsumerProps, said: string | string[], Partial<FunctionProps>?][] = [
   [
-    'the visibility timeout is shorter than six function timeouts',
-    { visibilityTimeout: seconds(60) },
-    "the visibility timeout is 60 s; give at least 180 s: 6 × the function's timeout of 30 s + 0 s of batching window",
-    { timeout: seconds(30) },
-  ],
-  [
-    'the batching window eats from the visibility timeout',
-    { visibilityTimeout: seconds(180), maxBatchingWindow: seconds(20) },
-    "give at least 200 s: 6 × the function's timeout of 30 s + 20 s of batching window",
-    { timeout: seconds(30) },
-  ],
-  [
-    'the lease outlasts the visibility timeout',
-    { leaseSeconds: 200 },
-    "leaseSeconds is 200; give at most 180, the queue's visibility timeout",
+    'the visibility timeout is shorter than the timeout',
+    { visibilityTimeout: seconds(29) },
+    "the visibility timeout is 29 s; give at least 30 s, the function's timeout: Lambda refuses less",
     { timeout: seconds(30) },
   ],
   [
     'the lease is too short to renew',
     { leaseSeconds: 2 },
     'leaseSeconds is 2; give a number from 3 to 43200',
-  ],
-  [
-    'SQS moves messages before our own limit is reached',
-    { maxReceiveCount: 14 },
-    'maxReceiveCount is 14; give at least 15: 3 × maxAttempts of 5',
   ],
   [
     'a prop is misspelt, as a program without types may have it',
@@ -68,11 +50,6 @@ const wrong: [title: string, IdempotentConsumerProps, said: string | string[], P
     'queueName is "payments.fifo" without fifo; give fifo: true, or a name without .fifo',
   ],
   [
-    "a FIFO group's followers run out of receives while its head is tried",
-    { fifo: true, maxReceiveCount: 49 },
-    'maxReceiveCount is 49; give at least 50: maxAttempts of 5 × 10 messages of a group in one batch',
-  ],
-  [
     'more attempts are asked for than SQS counts receives',
     { maxAttempts: 400 },
     'maxAttempts is 400, which needs a maxReceiveCount of 1200; give fewer: SQS counts to 1000',
@@ -85,14 +62,6 @@ const wrong: [title: string, IdempotentConsumerProps, said: string | string[], P
     [
       'the dead-letter queue keeps messages for 4 days; give at least 7 days',
       'one that is moved late would be deleted as it arrives',
-    ],
-  ],
-  [
-    'the dead-letter queue forgets before the source queue does, on two clocks',
-    { fifo: true, retentionPeriod: days(7), deadLetterRetentionPeriod: days(4) },
-    [
-      'the dead-letter queue keeps messages for 4 days; give at least 7 days',
-      'as much time to repair a message',
     ],
   ],
   [
@@ -152,12 +121,6 @@ const wrong: [title: string, IdempotentConsumerProps, said: string | string[], P
     'both ways of scaling are asked for',
     { maxConcurrency: 5, provisionedPollers: { minimumPollers: 2 } },
     'maxConcurrency and provisionedPollers are both given; give one',
-  ],
-  [
-    'concurrency is reserved and the mapping does not know',
-    {},
-    'reservedConcurrentExecutions is 5 without maxConcurrency; give maxConcurrency from 2 to 5',
-    { reservedConcurrentExecutions: 5 },
   ],
   [
     'more may run at once than are reserved',
@@ -258,20 +221,6 @@ describe('synth fails when', () => {
     expect(message).toContain('maxReceiveCount is given beside queue; set it where that queue is made');
   });
 
-  it('a queue of your own has nowhere to put poison', () => {
-    const message = refusal((stack) => consumerIn(stack, { queue: new Queue(stack, 'Own') }));
-    expect(message).toContain(
-      'queue is Shop/Own, which has no dead-letter queue that can be seen; give deadLetterQueue',
-    );
-  });
-
-  it('a queue of your own has no redrive policy', () => {
-    const message = refusal((stack) =>
-      consumerIn(stack, { queue: new Queue(stack, 'Own'), deadLetterQueue: new Queue(stack, 'Dead') }),
-    );
-    expect(message).toContain('the queue has no redrive policy; give it a deadLetterQueue');
-  });
-
   it('a queue is its own dead-letter queue', () => {
     const message = refusal((stack) => {
       const [queue, deadLetterQueue] = ['Queue', 'Dead'].map((id) =>
@@ -280,29 +229,6 @@ describe('synth fails when', () => {
       if (queue && deadLetterQueue) consumerIn(stack, { queue, deadLetterQueue, maxReceiveCount: 50 });
     });
     expect(message).toContain('queue and deadLetterQueue are the same queue; give two');
-  });
-
-  it.each([true, false])('the function reads another queue, whose failures are listed: %s', (isListed) => {
-    const build = (stack: Stack) => {
-      const handler = inlineFunction(stack);
-      const other = new Queue(stack, 'Other', { visibilityTimeout: seconds(180) });
-      handler.addEventSource(new SqsEventSource(other, { reportBatchItemFailures: isListed }));
-      new IdempotentConsumer(stack, 'Payments', { function: handler });
-    };
-    const said = 'another SQS event source without reportBatchItemFailures; set it there too';
-    if (isListed) expect(() => refusal(build)).toThrow('nothing was refused');
-    else expect(refusal(build)).toContain(said);
-  });
-
-  it('a queue of your own has another dead-letter queue than the one given', () => {
-    const message = refusal((stack) => {
-      const deadLetterQueue = { queue: new Queue(stack, 'Dead'), maxReceiveCount: 50 };
-      const queue = new Queue(stack, 'Own', { deadLetterQueue });
-      consumerIn(stack, { queue, deadLetterQueue: new Queue(stack, 'Other') });
-    });
-    expect(message).toContain(
-      "deadLetterQueue is not the queue that the source queue's redrive policy names",
-    );
   });
 
   it('a FIFO queue has a standard dead-letter queue, or the other way round', () => {
@@ -362,9 +288,9 @@ describe('synth fails when', () => {
     const message = refusal((stack) => {
       const raw = consumerIn(stack).queue.node.defaultChild;
       if (!isCfn(CfnQueue)(raw)) throw new Error('no queue');
-      raw.visibilityTimeout = 5;
+      raw.visibilityTimeout = 2;
     });
-    expect(message).toContain('the visibility timeout is 5 s; give at least 18 s');
+    expect(message).toContain('the visibility timeout is 2 s; give at least 3 s');
   });
 
   it('the claim table cannot hold claims', () => {

@@ -1,4 +1,4 @@
-import { App, Stack } from 'aws-cdk-lib';
+import { App, Annotations as CoreAnnotations, Stack, Validations } from 'aws-cdk-lib';
 import { Annotations, Match, Template } from 'aws-cdk-lib/assertions';
 import { Code, type FunctionProps, Function as LambdaFunction } from 'aws-cdk-lib/aws-lambda';
 import type { Construct } from 'constructs';
@@ -10,7 +10,9 @@ import { nodejs24 } from '../../infra/older-cdk.ts';
 process.env.CDK_VALIDATION = 'false';
 
 export function newStack(): Stack {
-  return new Stack(new App(), 'Shop', { env: { account: '111122223333', region: 'eu-north-1' } });
+  // CDK 2.200 has this flag on by default, later versions off.
+  const context = { '@aws-cdk/aws-lambda:useCdkManagedLogGroup': false };
+  return new Stack(new App({ context }), 'Shop', { env: { account: '111122223333', region: 'eu-north-1' } });
 }
 
 /** A stack whose functions are not bundled. */
@@ -73,6 +75,15 @@ export function warnings(build: (stack: Stack) => unknown): string[] {
   return Annotations.fromStack(stack)
     .findWarning('*', Match.stringLikeRegexp('sqs-once:'))
     .map((warning) => String(warning.entry.data));
+}
+
+/** Whether the tests run with a CDK from before `Validations` (other-cdk.config.ts). */
+export const isOldCdk = Validations === undefined;
+
+/** Silences a warning, as a user of this CDK does. */
+export function acknowledge(scope: Construct, id: string): void {
+  if (isOldCdk) CoreAnnotations.of(scope).acknowledgeWarning(id);
+  else Validations.of(scope).acknowledge({ id, reason: 'Checked.' });
 }
 
 interface Statement {

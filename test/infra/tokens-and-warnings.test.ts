@@ -59,8 +59,11 @@ describe('a number that only CloudFormation will know', () => {
 
   it('does not hide the other numbers of the same consumer', () => {
     const stack = newStack();
-    consumerIn(stack, { retentionPeriod: Duration.seconds(later(stack, 'Retention')), maxReceiveCount: 3 });
-    expect(() => Template.fromStack(stack)).toThrow('maxReceiveCount is 3; give at least 15');
+    consumerIn(stack, {
+      retentionPeriod: Duration.seconds(later(stack, 'Retention')),
+      visibilityTimeout: Duration.seconds(2),
+    });
+    expect(() => Template.fromStack(stack)).toThrow('the visibility timeout is 2 s; give at least 3 s');
   });
 
   it('may be the retention of the claims', () => {
