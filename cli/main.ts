@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-import { refusedNode } from './node-version.ts';
+import { refusedNode } from '../lib/core/node-version.ts';
 
 // Nothing else is imported before this is known: an older Node may not even link what the program is made of.
 const refusal = refusedNode(process.versions.node);

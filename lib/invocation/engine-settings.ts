@@ -11,6 +11,7 @@ import {
   listOf,
 } from '../core/checks.ts';
 import { ConfigurationError, shown } from '../core/errors.ts';
+import { refusedNode } from '../core/node-version.ts';
 import type { Observer } from '../observe/events.ts';
 import { logTo } from '../observe/log.ts';
 import { dynamoClaims } from '../store/dynamo.ts';
@@ -59,6 +60,9 @@ export function engineSettings(
   environment: Environment,
   defaultRetention: (fifo: boolean) => number,
 ): EngineSettings {
+  const refusal = refusedNode(process.versions.node);
+  if (refusal !== undefined)
+    throw new ConfigurationError(`this is ${refusal}. On Lambda, choose a newer runtime`);
   if (retentionSeconds !== undefined && leaseSeconds !== undefined && retentionSeconds <= leaseSeconds) {
     throw new ConfigurationError(
       `retentionSeconds is ${retentionSeconds} and leaseSeconds ${leaseSeconds}; keep rows longer than a lease, and longer than SQS can redeliver a message`,

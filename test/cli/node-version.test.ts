@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { refusedNode } from '../../cli/node-version.ts';
+import { refusedNode } from '../../lib/core/node-version.ts';
 
 const older = (version: string) =>
   `data:text/javascript,Object.defineProperty(process,'versions',{value:{...process.versions,node:'${version}'}})`;
@@ -22,10 +22,21 @@ test('on an older Node.js every command says in one line which version it needs,
   }
 });
 
+test.each([
+  "consumeOnce({ scope: 'a' }, () => {})",
+  "receiveOnce({ scope: 'a', caller: 'public' }, () => {})",
+])('%s says so at cold start', (call) => {
+  const program = `(await import('./lib/index.ts')).${call}`;
+  const { stderr } = spawnSync(process.execPath, ['--import', older('20.20.2'), '-e', program], {
+    encoding: 'utf8',
+  });
+  expect(stderr).toContain('ConfigurationError: this is Node.js 20.20.2; sqs-once needs 22 or newer');
+});
+
 test('the entry imports nothing that an older Node.js might not link', () => {
   const entry = readFileSync('cli/main.ts', 'utf8');
-  expect(entry.match(/^import .*/gm)).toEqual(["import { refusedNode } from './node-version.ts';"]);
-  expect(readFileSync('cli/node-version.ts', 'utf8')).not.toMatch(/^import /m);
+  expect(entry.match(/^import .*/gm)).toEqual(["import { refusedNode } from '../lib/core/node-version.ts';"]);
+  expect(readFileSync('lib/core/node-version.ts', 'utf8')).not.toMatch(/^import /m);
 });
 
 test('the required version is that of package.json', () => {
