@@ -1,5 +1,6 @@
 import { processWide } from '../core/process-wide.ts';
 import { isNamed } from '../foreign-errors/thrown.ts';
+import { refusalOfOldMiddy } from './old-middy.ts';
 import { addSettledResults, failingResponse } from './partial-batch-failure.ts';
 
 /** What a middleware is given and may change; Middy 6 and 7 both fit. */
@@ -51,7 +52,9 @@ class GuardedResponse {
 
   constructor(request: MiddlewareRequest) {
     this.request = request;
-    this.value = request.response;
+    this.value =
+      request.response ??
+      refusalOfOldMiddy(request, (failure) => this.pending.splice(0).map((end) => end(failure)));
     Object.defineProperty(request, 'response', {
       configurable: true,
       enumerable: true,
