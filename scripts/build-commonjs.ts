@@ -1,6 +1,6 @@
 // Converts the compiled ES modules to CommonJS, file by file, for loaders that cannot require an ES module, such as Jest.
 // Node.js and bundlers get the ES modules, through the conditions `module-sync` and `module` in package.json.
-import { cpSync, globSync, rmSync, writeFileSync } from 'node:fs';
+import { globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
 import { build, type Plugin } from 'esbuild';
@@ -36,5 +36,12 @@ await build({
   logOverride: { 'empty-import-meta': 'error' },
   plugins: [moduleUrl],
 });
-for (const file of globSync(`${compiled}/*.d.ts`)) cpSync(file, commonJsPath(file));
+for (const file of globSync(`${compiled}/*.d.ts`)) {
+  // The compiler leaves `.ts` in the imports of declarations. TypeScript 4.9 would make `any` of all that they name.
+  const text = readFileSync(file, 'utf8').replace(
+    /((?:from |import ?\(?)['"]\.[^'"]*)\.ts(?=['"])/g,
+    '$1.js',
+  );
+  for (const target of [file, commonJsPath(file)]) writeFileSync(target, text);
+}
 writeFileSync('dist/cjs/package.json', `${JSON.stringify({ type: 'commonjs', sideEffects: false })}\n`);

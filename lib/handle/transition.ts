@@ -3,7 +3,8 @@ import { refuseUnknown } from '../core/checks.ts';
 import { ConfigurationError, shown } from '../core/errors.ts';
 import type { Attributes } from '../store/port.ts';
 
-type Edges = Readonly<Record<string, readonly string[]>>;
+/** Lists of strings, written so that their literal types are inferred. TypeScript 4.9 cannot parse `<const Given>`. */
+type Edges = Readonly<Record<string, readonly [] | readonly ('' | (string & {}))[]>>;
 
 /**
  * Describes which state may follow which. A state that is only a target is a final one.
@@ -16,7 +17,7 @@ type Edges = Readonly<Record<string, readonly string[]>>;
  * payment.hasCycle; // false
  * ```
  */
-export function stateMachine<const Given extends Edges>(
+export function stateMachine<Given extends Edges>(
   edges: Given,
 ): StateMachine<(keyof Given & string) | Given[keyof Given][number]> {
   const nextOf = checkedEdges(edges);

@@ -37,7 +37,7 @@ describe('the packed package', () => {
     await node([toolOf('@arethetypeswrong/cli/dist/index.js'), stranger.tarball]);
   });
 
-  test('brings one library along, and no emulator, no second Node, no command-line library', async () => {
+  test('brings two libraries along, and no emulator, no second Node, no command-line library', async () => {
     const installed = await readdir(join(stranger.folder, 'node_modules'));
     for (const name of ['fauxqs', '@dynoxide', 'node', 'commander', 'listr2', 'typescript']) {
       expect(installed).not.toContain(name);
@@ -45,7 +45,7 @@ describe('the packed package', () => {
     const manifest = JSON.parse(
       await readFile(join(stranger.folder, 'node_modules/sqs-once/package.json'), 'utf8'),
     ) as { dependencies: object };
-    expect(Object.keys(manifest.dependencies)).toEqual(['@standard-schema/spec']);
+    expect(Object.keys(manifest.dependencies)).toEqual(['@aws-sdk/util-dynamodb', '@standard-schema/spec']);
   });
 
   test('has the pages its README links to; those about working on it stay in the repository', async () => {

@@ -11,6 +11,7 @@ import {
   PoisonMessageError,
   receiveOnce,
   type StepOptions,
+  stateMachine,
 } from '../../../lib/index.ts';
 import { type Sql, sqlInbox } from '../../../lib/sql/index.ts';
 import { crashAtEveryPoint, sqsEvent } from '../../../testing/index.ts';
@@ -49,6 +50,19 @@ export const receiver: LambdaReceiver = receiveOnce(
     body: await book(body.orderId),
   }),
 );
+
+const machine = stateMachine({ open: ['paid'], paid: ['shipped'], cancelled: [] });
+export const ranks: Record<(typeof machine.states)[number], number> = {
+  open: 0,
+  paid: 1,
+  shipped: 2,
+  cancelled: 3,
+};
+// @ts-expect-error: no such state
+machine.reachable('open', 'lost');
+export const machineOf = <State extends string>(edges: Record<State, readonly State[]>) =>
+  stateMachine(edges);
+export const loose = stateMachine<Record<string, string[]>>({}).predecessors('any');
 
 export const points: Promise<readonly string[]> = crashAtEveryPoint(({ deliver }) =>
   deliver((claims) => consumeOnce({ scope: 'orders', claims }, () => {}), sqsEvent([{ body: 1 }])),
