@@ -6,6 +6,7 @@ import type { Claim, Delivery, ReadDelivery, Work } from '../invocation/delivery
 import { callLimit, expiryOf, leaseMillisNow, tell } from '../invocation/invocation.ts';
 import { checkDenial } from '../store/denial.ts';
 import { type CallLimit, type ClaimStore, timeLeft } from '../store/port.ts';
+import { followQueue, retriesByQueue } from './attempts.ts';
 import { asFound, claimRow, type Terms } from './claim-row.ts';
 import { attemptLimit, type Decision, decide, type Purpose, type Wish } from './decide.ts';
 
@@ -71,6 +72,7 @@ export function wishOf(delivery: ReadDelivery, purpose: Purpose): Wish {
     mark,
     receivedBefore,
     maxAttempts: settings.maxAttempts,
+    retriesLeft: () => retriesByQueue(delivery),
     isOutOfReceives:
       isWithCommit &&
       !isUnread &&
@@ -106,15 +108,17 @@ export const mostLooks = 6;
 export async function claimMessage(
   store: ClaimStore,
   rowKey: string,
-  wish: Wish,
+  asked: Wish,
   terms: Terms,
   limit: CallLimit,
   because?: ClaimRow,
 ): Promise<Verdict> {
   const limitLeft = timeLeft(limit, store.ambient);
   // What was received before has a row mostly, and looking at it costs less than a write that is refused.
-  let seen = because ?? (wish.receivedBefore ? await store.read(rowKey, limit) : undefined);
+  let seen = because ?? (asked.receivedBefore ? await store.read(rowKey, limit) : undefined);
   for (let look = 0; look < mostLooks; look += 1) {
+    const followed = followQueue(seen, asked);
+    const wish = followed instanceof Promise ? await followed : followed;
     const decision = decide(seen, wish);
     if (decision.status !== 'free') return decision;
     const check = checkDenial(store, rowKey, limitLeft());

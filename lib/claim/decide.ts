@@ -6,7 +6,8 @@ import type { RedriveMark } from '../message/once-attribute.ts';
 
 /**
  * Why a claim is asked for. `run`: user code runs beside others. `run-alone`: nothing else runs in this
- * process, so a row whose last attempt's end is unknown may be taken. `park`: nothing will run.
+ * process, or the receives do not allow that, so a row whose last attempt's end is unknown may be taken.
+ * `park`: nothing will run.
  */
 export type Purpose = 'run' | 'run-alone' | 'park';
 
@@ -24,6 +25,8 @@ export interface Wish extends Fingerprinted {
   /** Then it mostly has a row, which is looked at before anything is written. */
   readonly receivedBefore?: boolean;
   readonly maxAttempts: number;
+  /** Reads how many more deliveries the queue's own policy allows, if that decides; see `attempts.ts`. */
+  readonly retriesLeft?: () => Promise<number | undefined>;
   /** Under `with-commit`: receives count as attempts, and they have reached `maxAttempts`. */
   readonly isOutOfReceives?: boolean;
   /** A crash in the first attempt never uses up the attempts: a neighbour may have caused it. */
@@ -138,7 +141,7 @@ function freed(row: ClaimRow, wish: Wish): Decision {
 }
 
 /** How many attempts the row may count. An outage uses receives, so after one they say nothing about attempts. */
-export function attemptLimit(row: ClaimRow, wish: Wish): number {
+export function attemptLimit(row: Pick<ClaimRow, 'outageSince'>, wish: Wish): number {
   return wish.isOutOfReceives && row.outageSince === undefined ? 1 : wish.maxAttempts;
 }
 

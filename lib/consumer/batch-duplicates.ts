@@ -1,3 +1,4 @@
+import { followQueue } from '../claim/attempts.ts';
 import { wishOf } from '../claim/claim.ts';
 import { decide } from '../claim/decide.ts';
 import type { Ending, First, ReadDelivery } from '../invocation/delivery.ts';
@@ -35,7 +36,7 @@ export async function dedupeInBatch(delivery: ReadDelivery, path: () => Promise<
 async function decideByRow(delivery: ReadDelivery, first: First): Promise<Ending> {
   const { invocation, rowKey } = delivery;
   const row = await invocation.settings.store.read(rowKey, callLimit(invocation));
-  const decision = decide(row, wishOf(delivery, 'run'));
+  const decision = decide(row, await followQueue(row, wishOf(delivery, 'run')));
   if (decision.status !== 'free' && decision.status !== 'only-alone')
     return answerVerdict(delivery, decision);
   return row?.status === 'parked' && row.messageId === first.messageId

@@ -1,5 +1,4 @@
-import { claimArrival } from '../claim/claim.ts';
-import type { Purpose } from '../claim/decide.ts';
+import { claimArrival, type Verdict } from '../claim/claim.ts';
 import { isNamed, toError } from '../foreign-errors/thrown.ts';
 import {
   type Claimed,
@@ -15,7 +14,8 @@ import { receivesLeft } from '../settle/dead-letter.ts';
 import { giveBackUnstarted, unstarted } from '../settle/give-back.ts';
 import { answerVerdict } from '../settle/verdict.ts';
 import { returnedAsFailed } from '../settle/visibility.ts';
-import { enterAlone, millisUntilTurn } from './waiting-line.ts';
+import { waitForLease } from './wait-for-lease.ts';
+import { enterAlone, mayRunAlone, millisUntilTurn } from './waiting-line.ts';
 
 /** Whether the invocation may start anything new: it has time left, and no error has made it fail. */
 export function mayStart({ fatal, deadline }: Invocation): boolean {
@@ -37,33 +37,42 @@ async function startsDespiteRisk(delivery: Delivery, phase: Phase): Promise<bool
 /** Runs and settles a message whose claim is won. */
 export type Run = (claimed: Claimed<ReadDelivery>) => Promise<Ending>;
 
+/** What earlier tries to claim a message have shown. */
+interface Tried {
+  /** Its last attempt may have crashed the worker. */
+  readonly isSuspect?: true;
+  readonly hasWaitedForLease?: true;
+}
+
 /**
  * Claims a message and runs it. If its row shows that the last attempt may have crashed the worker, it waits until it
- * is alone in the process and claims then.
+ * is alone in the process and claims then. If another attempt's lease is about to end, it may wait for that.
  */
-export async function claimThenRun(
-  delivery: ReadDelivery,
-  run: Run,
-  purpose: Exclude<Purpose, 'park'> = 'run',
-): Promise<Ending> {
+export async function claimThenRun(delivery: ReadDelivery, run: Run, tried: Tried = {}): Promise<Ending> {
   const { invocation } = delivery;
-  const leave =
-    purpose === 'run' ? await invocation.gate.enter('beside', invocation) : await enterAlone(delivery);
+  const isAlone = tried.isSuspect && (await mayRunAlone(invocation));
+  const leave = await (isAlone ? enterAlone(delivery) : invocation.gate.enter('beside', invocation));
   if (leave === undefined) return unstarted(delivery, millisUntilTurn(delivery));
+  let refusal: Extract<Verdict, { status: 'only-alone' | 'in-flight' }>;
   try {
     if (!(await hasTimeFor(delivery, 'run')) || !invocation.deadline.hasRoom()) return unstarted(delivery);
-    const { verdict, ...lease } = await claimArrival(delivery, purpose);
+    const { verdict, ...lease } = await claimArrival(delivery, tried.isSuspect ? 'run-alone' : 'run');
     if (verdict.status === 'claimed') {
       const claimed = { ...delivery, ...lease, claim: verdict.claim };
       // A slow table may have used the time.
       const stillFits = await hasTimeFor(delivery, 'run');
       return await (stillFits ? run(claimed) : giveBackUnstarted(claimed));
     }
-    if (verdict.status !== 'only-alone') return await answerVerdict(delivery, verdict);
+    if (verdict.status !== 'only-alone' && verdict.status !== 'in-flight')
+      return await answerVerdict(delivery, verdict);
+    refusal = verdict;
   } finally {
     leave();
   }
-  return claimThenRun(delivery, run, 'run-alone');
+  if (refusal.status === 'only-alone') return claimThenRun(delivery, run, { ...tried, isSuspect: true });
+  if (!tried.hasWaitedForLease && (await waitForLease(delivery, refusal.row)))
+    return claimThenRun(delivery, run, { hasWaitedForLease: true });
+  return answerVerdict(delivery, refusal);
 }
 
 /**

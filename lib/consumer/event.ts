@@ -8,6 +8,7 @@ import { createQueues } from '../invocation/queues.ts';
 import type { SqsBatchResponse, SqsRecord } from '../message/record.ts';
 import { bodyParserAdvice, type NormalizedRecords } from '../middy/event-normalizer.ts';
 import { envelopeAdvice } from '../middy/powertools-parser.ts';
+import { fitWaitsToQueue } from '../settle/queue-waits.ts';
 import { batchResponse, setVisibility } from '../settle/visibility.ts';
 import { isInHand } from './whole-event/attempt-for.ts';
 
@@ -75,13 +76,14 @@ export function captureAll(
   normalizedRecords?: NormalizedRecords,
 ): readonly Delivery[] {
   const nowMillis = invocation.settings.store.ambient.wallMillis();
-  return records
+  invocation.deliveries = records
     .filter(({ messageId }) => isNameable(messageId))
     .map((record) => {
       const delivery = capture(record, invocation, nowMillis);
       const normalized = normalizedRecords?.get(record.messageId);
       return normalized === undefined ? delivery : { ...delivery, normalized };
     });
+  return invocation.deliveries;
 }
 
 /** Sets when returned messages come back and builds the answer, or throws what makes the invocation fail. */
@@ -96,7 +98,7 @@ export async function answerEvent(
   // A doomed invocation leaves the pace to the queue: messages visible at once would only meet the same wall.
   if (fatal === undefined && returns.length > 0)
     await beforeTheEnd(invocation, async (signal) => {
-      await setVisibility(invocation, returns, signal);
+      await setVisibility(invocation, await fitWaitsToQueue(invocation, returns), signal);
       // The process may be frozen after the answer. What its handler still brought to an end is recorded now.
       for (const [messageId, ending] of invocation.late)
         if ((await ending.catch(() => undefined))?.status === 'acknowledged') returnedIds.delete(messageId);

@@ -78,5 +78,5 @@ async function returnStillRunning(claimed: Claimed<ReadDelivery>, error: Error):
   const landing = await store.timeOut(claim, nowMillis, callLimit(invocation)).catch(() => undefined);
   if (landing?.status === 'refused' && !isOwn(claim, landing.row)) return fencedOut(claimed);
   const freeInMillis = untilFree(claimed, claim.row.leaseEndsAt ?? 0);
-  return returned(Math.max(freeInMillis, waitMillis(invocation, claim.row.attempts) ?? 0));
+  return returned(Math.max(freeInMillis, waitMillis(invocation, claim.row.attempts) ?? 0), 'failed');
 }

@@ -81,6 +81,10 @@ export function consumerSettings<Body>(
     abandoned,
     maxAttempts: all.maxAttempts ?? 5,
     backoff: backoffOf(all.backoff),
+    queueDecides: {
+      waits: all.maxAttempts === undefined && all.backoff === undefined,
+      attempts: all.maxAttempts === undefined,
+    },
     concurrency: all.concurrency ?? 50,
     fifoPoison: all.fifoPoison ?? 'continue',
     partialResponses: all.partialResponses ?? isListRead(environment),

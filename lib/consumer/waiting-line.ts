@@ -1,6 +1,15 @@
 import { inTime } from '../core/clock.ts';
+import { mayIsolate } from '../core/queue-policy.ts';
 import { type Delivery, type Invocation, type ReadDelivery, returned } from '../invocation/delivery.ts';
+import { receivesLeft } from '../settle/dead-letter.ts';
 import { setVisibility } from '../settle/visibility.ts';
+
+/** Whether a message of this event may run alone. SQS would move a neighbour on its last delivery away untried. */
+export function mayRunAlone(invocation: Invocation): Promise<boolean> {
+  const { deliveries } = invocation;
+  invocation.mayIsolate ??= Promise.all(deliveries.map(receivesLeft)).then(mayIsolate);
+  return invocation.mayIsolate;
+}
 
 /**
  * Waits until nothing else runs in this process. Returns how to leave the gate, or `undefined` if the time ran out.

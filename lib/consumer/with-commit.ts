@@ -1,4 +1,5 @@
 import type { UserCode } from '../api/attempt.ts';
+import { followQueue } from '../claim/attempts.ts';
 import { claimArrival, mostLooks, triedSinceMillis, wishOf } from '../claim/claim.ts';
 import { claimRow } from '../claim/claim-row.ts';
 import { decide, type Wish } from '../claim/decide.ts';
@@ -58,7 +59,7 @@ export async function commitMessage(delivery: ReadDelivery, userCode: UserCode):
     if (receives > 1) {
       // Most that come again are done, and a message that is held in its FIFO group only its row can tell.
       const row = await invocation.settings.store.read(delivery.rowKey, callLimit(invocation));
-      const standing = decide(row, wishOf(delivery, 'run-alone'));
+      const standing = decide(row, await followQueue(row, wishOf(delivery, 'run-alone')));
       if (standing.status !== 'free') return await answerVerdict(delivery, standing);
     }
     if (!(await hasTimeFor(delivery, 'run')) || !invocation.deadline.hasRoom()) return unstarted(delivery);
@@ -157,7 +158,7 @@ async function commitRow(
   const terms = { leaseEndsAt: 0, expiresAt: settlement.expiresAt };
   let seen: ClaimRow | undefined;
   for (let look = 0; look < mostLooks; look += 1) {
-    const decision = decide(seen, wish);
+    const decision = decide(seen, await followQueue(seen, wish));
     if (decision.status !== 'free') return { status: 'verdict', verdict: decision } as const;
     const { leaseEndsAt: _, lastError: __, ...taken } = claimRow(rowKey, decision, wish, terms);
     const row: ClaimRow = { ...taken, ...outcomeAttributes(settlement) };

@@ -107,14 +107,22 @@ export type Ending =
       /** The table does not know the outcome: the message must not come back. */
       readonly unrecorded?: true;
     }
-  | { readonly status: 'returned'; readonly visibleInMillis: number | undefined };
+  | {
+      readonly status: 'returned';
+      readonly visibleInMillis: number | undefined;
+      /** Set where the wait is only our default, which the queue's own policy may replace. */
+      readonly cause?: ReturnCause;
+    };
+
+/** Why a message is returned. `failed-together`: a handler threw for it and for other messages. */
+export type ReturnCause = 'failed' | 'failed-together' | 'unstarted';
 
 export function acknowledged(outcome: () => Outcome, unrecorded?: true): Ending {
   return { status: 'acknowledged', outcome, ...(unrecorded && { unrecorded }) };
 }
 
-export function returned(visibleInMillis: number | undefined): Ending {
-  return { status: 'returned', visibleInMillis };
+export function returned(visibleInMillis: number | undefined, cause?: ReturnCause): Ending {
+  return { status: 'returned', visibleInMillis, ...(cause && { cause }) };
 }
 
 /** What the engine of a consumer and of a receiver both need. */
@@ -135,6 +143,8 @@ export interface Settings extends EngineSettings {
   readonly claim: 'first' | 'with-commit';
   readonly maxAttempts: number;
   readonly backoff: Required<Backoff> | false;
+  /** What the options leave to the queue's own policy. */
+  readonly queueDecides: { readonly waits: boolean; readonly attempts: boolean };
   readonly concurrency: number;
   readonly fifoPoison: 'continue' | 'hold';
   readonly abandoned: 'run' | 'park';
@@ -168,8 +178,12 @@ export interface Invocation extends EngineInvocation {
   readonly pace: Pace;
   /** What is known of a queue, or nothing once the time is up. */
   readonly queueOf: (queueArn: string) => QueueFacts;
-  /** The queue's URL, for the answer itself. */
-  readonly queueUrlOf: (queueArn: string) => Promise<string | undefined>;
+  /** The same without that limit, for the answer itself. */
+  readonly queueForAnswer: (queueArn: string) => QueueFacts;
+  /** The messages of this event, once they are captured. */
+  deliveries: readonly Delivery[];
+  /** Whether one of them may run alone, once that was asked. */
+  mayIsolate?: Promise<boolean>;
   /** Messages of this event by row key, so that one piece of work that came twice is done once. */
   readonly firsts: Map<string, First>;
   /** Messages of this event that wait to run alone, in order. */

@@ -35,15 +35,17 @@ export function openInvocation(
     gate,
     pace: new Pace(engine.deadline, batchSize),
     queueOf(queueArn) {
-      const { url, deadLetterQueueUrl, maxReceiveCount, times } = queueOf(queueArn);
+      const { url, deadLetterQueueUrl, maxReceiveCount, times, ownPolicy } = queueOf(queueArn);
       return {
         url: untilOutOfTime(url),
         deadLetterQueueUrl: untilOutOfTime(deadLetterQueueUrl),
         maxReceiveCount: untilOutOfTime(maxReceiveCount),
         times: untilOutOfTime(times),
+        ownPolicy: untilOutOfTime(ownPolicy),
       };
     },
-    queueUrlOf: (queueArn) => queueOf(queueArn).url(),
+    queueForAnswer: queueOf,
+    deliveries: [],
     firsts: new Map(),
     line: [],
     late: new Map(),

@@ -4,6 +4,7 @@ import type {
   SQSClient,
 } from '@aws-sdk/client-sqs';
 import { warnOnce } from '../core/errors.ts';
+import { type QueuePolicy, setsOwnPolicy } from '../core/queue-policy.ts';
 import { sqsSdk } from './patient-sqs.ts';
 
 /** What is known of a record's queue. Looked up once per queue and process, and only when it is needed. */
@@ -13,6 +14,8 @@ export interface QueueFacts {
   /** Receives after which SQS moves the message away by itself. */
   maxReceiveCount(): Promise<number | undefined>;
   times(): Promise<QueueTimes | undefined>;
+  /** The queue's policy, if it can be read and takes precedence over our defaults. */
+  ownPolicy(): Promise<QueuePolicy | undefined>;
 }
 
 interface QueueTimes {
@@ -60,14 +63,23 @@ function factsOf(queueArn: string, sqs: Sqs, names: QueueNames): QueueFacts {
     async () => names.queueUrl ?? environment.queueUrl ?? (await lookUpUrl(sqs, queueArn)),
   );
   const attributes = onceAnswered(() => lookUpAttributes(sqs, url));
+  const namedDeadLetterQueue = names.deadLetterQueueUrl ?? environment.deadLetterQueueUrl;
   return {
     url,
     maxReceiveCount: async () =>
       environment.maxReceiveCount ?? positiveInteger((await attributes())?.policy.maxReceiveCount),
     times: attributes,
+    async ownPolicy() {
+      const deployed = environment.maxReceiveCount;
+      const found = deployed === undefined || setsOwnPolicy(deployed) ? await attributes() : undefined;
+      if (found === undefined) return undefined;
+      const { policy, ...times } = found;
+      const maxReceiveCount = deployed ?? positiveInteger(policy.maxReceiveCount) ?? Number.POSITIVE_INFINITY;
+      const hasDeadLetterQueue = (namedDeadLetterQueue ?? policy.deadLetterTargetArn) !== undefined;
+      return setsOwnPolicy(maxReceiveCount) ? { ...times, maxReceiveCount, hasDeadLetterQueue } : undefined;
+    },
     deadLetterQueueUrl: onceAnswered(async () => {
-      const given = names.deadLetterQueueUrl ?? environment.deadLetterQueueUrl;
-      if (given !== undefined) return given;
+      if (namedDeadLetterQueue !== undefined) return namedDeadLetterQueue;
       const target = (await attributes())?.policy.deadLetterTargetArn;
       return target === undefined ? undefined : lookUpUrl(sqs, target);
     }),

@@ -1,4 +1,5 @@
 import type { SendMessageCommandInput, SendMessageCommandOutput } from '@aws-sdk/client-sqs';
+import { retriesByQueue } from '../claim/attempts.ts';
 import { type ClaimRow, letGoReason, refOf } from '../core/words.ts';
 import { lastErrorOf } from '../foreign-errors/error-summary.ts';
 import { isNamed, toError } from '../foreign-errors/thrown.ts';
@@ -107,7 +108,7 @@ export async function oweFollowUps(delivery: ReadDelivery, row: ClaimRow, error:
   const nowMillis = store.ambient.wallMillis();
   const mayRetry =
     row.outageSince === undefined
-      ? delivery.receives < maxAttempts
+      ? delivery.receives < maxAttempts || ((await retriesByQueue(delivery)) ?? 0) > 0
       : nowMillis - (row.settledAt ?? nowMillis) < sendingMillis;
   if (mayRetry && !(await isLastDelivery(delivery))) return returnedAsFailed(delivery);
   return parkBeside(delivery, {

@@ -16,7 +16,7 @@ import { waitMillis } from './visibility.ts';
 /** Returns an unclaimed message to its queue. By default it is visible again at once. */
 export function unstarted(delivery: Delivery, visibleInMillis = 0): Ending {
   tell(delivery, 'unstarted');
-  return returned(visibleInMillis);
+  return returned(visibleInMillis, 'unstarted');
 }
 
 /** Fails the invocation for an error such as a missing permission, once instead of for every message. */
@@ -45,25 +45,29 @@ export function giveBackUnstarted(claimed: Claimed<ReadDelivery>, error?: Error)
  * Releases a claim, emits the event `type` and returns the message to its queue.
  *
  * @param run how user code ended; without it the row is restored to what it was before the claim
+ * @param chosenMillis when the message is visible again; by default after the backoff
  */
 export async function giveBack(
   claimed: Claimed<ReadDelivery>,
   type: 'failed' | 'deferred' | 'outage' | 'unstarted' | 'store-unavailable',
   run: Unsettled | undefined,
-  visibleInMillis = waitMillis(claimed.invocation, claimed.claim.row.attempts),
+  chosenMillis?: number,
   error = run?.error,
 ): Promise<Ending> {
   const { claim } = claimed;
+  const visibleInMillis = chosenMillis ?? waitMillis(claimed.invocation, claim.row.attempts);
+  const isBackoff = chosenMillis === undefined || type === 'store-unavailable';
+  const cause = type === 'unstarted' ? type : isBackoff ? 'failed' : undefined;
   const released = await releaseClaim(claimed, run);
   if (released.status === 'settled') return answerDuplicate(claimed, released.row);
   if (released.status === 'fenced-out') return fencedOut(claimed);
   tell(claimed, type, error === undefined ? {} : { ...attemptOf(claim), error: toError(error) });
-  if (released.status === 'released') return returned(visibleInMillis);
+  if (released.status === 'released') return returned(visibleInMillis, cause);
   // Without the right to give claims back every failure would wait for its lease, and nobody would be told.
   failOnMisconfiguration(claimed, released.error);
   // The claim still stands, so the message cannot run before the lease has expired.
   const freeInMillis = untilFree(claimed, claim.row.leaseEndsAt ?? 0);
-  return returned(visibleInMillis === undefined ? undefined : Math.max(visibleInMillis, freeInMillis));
+  return returned(visibleInMillis === undefined ? undefined : Math.max(visibleInMillis, freeInMillis), cause);
 }
 
 /** Milliseconds until another worker may take the claim. */

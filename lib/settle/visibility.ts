@@ -30,7 +30,7 @@ export async function setVisibility(
         : [],
     );
     if (timed.length === 0) continue;
-    const queueUrl = await invocation.queueUrlOf(queueArn);
+    const queueUrl = await invocation.queueForAnswer(queueArn).url();
     if (queueUrl !== undefined) await returnMessages(invocation.sqs(), queueUrl, timed, signal);
   }
 }
@@ -50,9 +50,16 @@ export async function returnMessages(
   returns: readonly Return[],
   signal: AbortSignal,
 ): Promise<void> {
-  for (const wave of chunksOf(chunksOf(returns, entriesPerCall), callsAtATime)) {
-    await Promise.all(wave.map((batch) => returnBatch(sqs, queueUrl, batch, signal)));
-  }
+  await sendInBatches(returns, (batch) => returnBatch(sqs, queueUrl, batch, signal));
+}
+
+/** Calls `send` with as many items at a time as one call to SQS takes. */
+export async function sendInBatches<Item>(
+  items: readonly Item[],
+  send: (batch: readonly Item[]) => Promise<void>,
+): Promise<void> {
+  for (const wave of chunksOf(chunksOf(items, entriesPerCall), callsAtATime))
+    await Promise.all(wave.map(send));
 }
 
 function chunksOf<Item>(items: readonly Item[], size: number): readonly (readonly Item[])[] {
@@ -103,7 +110,7 @@ export function waitMillis({ settings }: Invocation, tries: number): number | un
 
 /** Returned like a message that failed, by its receives: nothing else counts its tries. */
 export function returnedAsFailed({ invocation, receives }: Delivery): Ending {
-  return returned(waitMillis(invocation, receives));
+  return returned(waitMillis(invocation, receives), 'failed');
 }
 
 /** How failed messages wait. */

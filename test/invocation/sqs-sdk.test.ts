@@ -31,7 +31,10 @@ test('it is loaded when half of an invocation’s time is over, and not before',
 });
 
 test('a function without it is told once what to install', async () => {
-  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+  const warn = vi
+    .spyOn(console, 'warn')
+    .mockClear()
+    .mockImplementation(() => {});
   vi.doMock('@aws-sdk/client-sqs', () => {
     throw new Error('there is no such package');
   });

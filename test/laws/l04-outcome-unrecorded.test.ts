@@ -46,7 +46,7 @@ async function unrecordedIsAcknowledged(
   twin: WorldOptions,
   fault: (call: TableCall) => unknown,
 ): Promise<void> {
-  const w = world(twin);
+  const w = world({ ...twin, sqs: { maxReceiveCount: 50 } });
   let runs = 0;
   const deliver = w.consumer(() => {
     runs += 1;
@@ -102,7 +102,7 @@ it('a message the table cannot be asked about does not bring back one it could n
 });
 
 async function leaseOutlivesTheSettle(twin: WorldOptions): Promise<void> {
-  const w = world(twin);
+  const w = world({ ...twin, sqs: { maxReceiveCount: 50 } });
   let runs = 0;
   const deliver = w.consumer(
     () => {

@@ -14,7 +14,8 @@ import { anotherProcess, caught, engineWith, withoutCondition } from '../support
 
 /** A worker that claimed with 30 s left and was killed: its lease ends after 31 s and is free after 32 s. */
 async function abandonedMessage(twin: WorldOptions) {
-  const w = world(twin);
+  // With few receives, the end of the lease would be waited for.
+  const w = world({ ...twin, sqs: { maxReceiveCount: 50 } });
   const runs: { number: number; previous: unknown }[] = [];
   const note = (_message: unknown, attempt: Attempt) =>
     void runs.push({ number: attempt.number, previous: attempt.previousAttempt });

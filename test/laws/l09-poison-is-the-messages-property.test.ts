@@ -105,7 +105,7 @@ describe('attempts decide', () => {
   test("the last attempt's throw parks at once, with its error", () => lastThrowParksAtOnce({}));
 
   test('attempts at the limit park at the very first receive too', async () => {
-    const w = world();
+    const w = world({ sqs: patient });
     w.seed({
       ...crashedRow('m1', 5),
       status: 'released',
@@ -328,7 +328,7 @@ const unheardClaimCountsNothing: LawOfPoison = async (twin) => {
 
 /** While this one's last row is found exhausted, another message of its key is parked: its work comes back with it. */
 const attemptsRestart: LawOfPoison = async (twin) => {
-  const w = world(twin);
+  const w = world({ ...twin, sqs: patient });
   const spent = crashedRow('order-1', 5);
   w.seed({ ...spent, messageId: 'm0' });
   const deliver = w.consumer(() => 'done', { key: () => 'order-1' });

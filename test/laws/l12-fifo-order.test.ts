@@ -136,6 +136,7 @@ const heads: readonly (readonly [string, (w: ReturnType<typeof world>) => Promis
         fence: 5,
         owner: 'o',
         attempts: 5,
+        reason: 'poison',
         claimedAt: 1,
         expiresAt: 3e9,
       });
@@ -178,6 +179,7 @@ const settledHeads: readonly (readonly [string, Parameters<ReturnType<typeof wor
       fence: 5,
       owner: 'o',
       attempts: 5,
+      reason: 'poison',
       claimedAt: 1,
       expiresAt: 3e9,
     },

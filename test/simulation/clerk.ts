@@ -116,10 +116,13 @@ export class Clerk {
     consume: () => Answer,
   ): Answer {
     const givenAtMillis = this.#world.agenda.nowMillis;
+    const mostReceives = Math.max(
+      ...records.map(({ attributes }) => Number(attributes.ApproximateReceiveCount)),
+    );
     const given = records.map((record): [string, Delivery] => {
       const { messageId } = record;
       const isNew = { told: undefined, isLeftBehind: false };
-      return [messageId, { process, messageId, record, givenAtMillis, endsAtMillis, ...isNew }];
+      return [messageId, { process, messageId, record, givenAtMillis, mostReceives, endsAtMillis, ...isNew }];
     });
     return this.#inHand.run(new Map(given), consume);
   }

@@ -14,6 +14,8 @@ export interface Delivery {
   readonly messageId: string;
   readonly record: SqsRecord;
   readonly givenAtMillis: number;
+  /** The highest receive count in its event. */
+  readonly mostReceives: number;
   /** When its invocation is out of time, if ever. */
   readonly endsAtMillis: number | undefined;
   /** What the engine told of it last, and when. */

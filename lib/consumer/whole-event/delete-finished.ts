@@ -4,8 +4,7 @@ import type { Invocation } from '../../invocation/delivery.ts';
 import { beforeTheEnd } from '../../invocation/invocation.ts';
 import { sqsSdk } from '../../invocation/patient-sqs.ts';
 import type { SqsRecord } from '../../message/record.ts';
-
-const entriesPerCall = 10;
+import { sendInBatches } from '../../settle/visibility.ts';
 
 /**
  * Deletes acknowledged messages before their invocation fails. Lambda would bring them back with the failed ones, and
@@ -16,12 +15,9 @@ const entriesPerCall = 10;
 export function deleteFinished(invocation: Invocation, records: readonly SqsRecord[]): Promise<void> {
   return beforeTheEnd(invocation, async (signal) => {
     for (const [queueArn, ofQueue] of Map.groupBy(records, ({ eventSourceARN }) => eventSourceARN)) {
-      const queueUrl = await invocation.queueUrlOf(queueArn);
+      const queueUrl = await invocation.queueForAnswer(queueArn).url();
       if (queueUrl === undefined) continue;
-      const batches = Map.groupBy(ofQueue, (_, place) => Math.floor(place / entriesPerCall));
-      await Promise.all(
-        [...batches.values()].map((batch) => deleteBatch(invocation, queueUrl, batch, signal)),
-      );
+      await sendInBatches(ofQueue, (batch) => deleteBatch(invocation, queueUrl, batch, signal));
     }
   });
 }

@@ -9,7 +9,6 @@ import {
   returned,
 } from '../../invocation/delivery.ts';
 import type { SqsRecord } from '../../message/record.ts';
-import { isLastRedelivery } from '../../settle/dead-letter.ts';
 import { type Blame, failAttempt, settleAttempt } from '../../settle/end.ts';
 import { giveBackUnstarted, unstarted } from '../../settle/give-back.ts';
 import { keepResultOf, notKept } from '../../settle/result.ts';
@@ -17,6 +16,7 @@ import { dedupeInBatch } from '../batch-duplicates.ts';
 import { claimThenRun, type Run } from '../claim-then-run.ts';
 import { readInAttempt, resolveKey } from '../resolve-key.ts';
 import { runAttempt } from '../run-attempt.ts';
+import { mayRunAlone } from '../waiting-line.ts';
 import { rememberAttempt } from './attempt-for.ts';
 import { type Done, done, type Result, unknownValue } from './results.ts';
 
@@ -91,7 +91,7 @@ export class EventMessage {
     if (!(await this.pause<boolean>('claimed'))) return giveBackUnstarted(claimed);
     return runAttempt(claimed, (attempt) => this.waitForHandler(claimed, attempt), {
       returned: (attempt, value) => this.settle(claimed, attempt, value),
-      threw: (attempt, error) => failAttempt(claimed, attempt, error, this.blame()),
+      threw: (attempt, error) => this.fail(claimed, attempt, error),
     });
   };
 
@@ -117,6 +117,14 @@ export class EventMessage {
         ? notKept('the handler answered for the whole event')
         : keepResultOf(attempt, value);
     return settleAttempt(claimed, attempt, text);
+  }
+
+  private async fail(claimed: Claimed<ReadDelivery>, attempt: OpenAttempt, error: unknown): Promise<Ending> {
+    const blame = this.blame();
+    const ending = await failAttempt(claimed, attempt, error, blame);
+    const failedTogether =
+      blame === 'shared-event' && ending.status === 'returned' && ending.cause === 'failed';
+    return failedTogether ? { ...ending, cause: 'failed-together' } : ending;
   }
 
   private blame(): Blame {
@@ -147,13 +155,12 @@ export class EventMessage {
 
 /**
  * Whether a message must be the handler's only record. After a crash, that shows which message caused it. After a failure
- * of the whole event, the last attempt runs alone, so that no message is parked for another one's error. That is not
- * possible on the last delivery: SQS would move the other messages to the dead-letter queue untried.
+ * of the whole event, the last attempt runs alone, so that no message is parked for another one's error.
  */
 export async function needsHandlerAlone(claimed: Claimed<ReadDelivery>): Promise<boolean> {
   const { previous, isLast, row } = claimed.claim;
   if (previous === undefined) return false;
-  if (mayHaveKilled(previous)) return true;
   const failedWithEvent = previous.failedWithEvent === true || endIsUnknown(previous);
-  return failedWithEvent && isLast && row.attempts > 1 && !(await isLastRedelivery(claimed));
+  const isSuspect = mayHaveKilled(previous) || (failedWithEvent && isLast && row.attempts > 1);
+  return isSuspect && (await mayRunAlone(claimed.invocation));
 }

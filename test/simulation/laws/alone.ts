@@ -15,6 +15,8 @@ export const suspectsRunAlone: LawIn = ({ plan, facts, agenda }, accuse) => {
   const placeTakenAtMillis = new WeakMap<Delivery, number>();
   const startedAtMillis = new WeakMap<UserCode, number>();
   const isSuspect = ({ claim }: UserCode) => claim?.isSuspect === true;
+  /** L23: not where that would cost a message of its event the last delivery. */
+  const mustBeAlone = (one: UserCode) => isSuspect(one) && one.delivery.mostReceives < plan.maxReceiveCount;
   /** A process that stood still for as long as a place counts starts late what had its place before. */
   const mayHaveNoPlace = ({ process, givenAtMillis }: Delivery) =>
     process.thawedAtMillis > givenAtMillis && agenda.nowMillis - givenAtMillis >= longestPlaceMillis;
@@ -31,12 +33,12 @@ export const suspectsRunAlone: LawIn = ({ plan, facts, agenda }, accuse) => {
       nowMillis - (startedAtMillis.get(other) ?? nowMillis) < longestPlaceMillis;
     for (const { runs } of facts.works.values()) {
       for (const run of runs) {
-        if (run.end === 'running' && isBeside(run) && (isSuspect(one) || isSuspect(run)))
+        if (run.end === 'running' && isBeside(run) && (mustBeAlone(one) || mustBeAlone(run)))
           accuse('L9', `${messageId} starts beside ${run.id}`);
       }
     }
     for (const reading of facts.readings) {
-      if (isBeside(reading) && !reading.isLeftBehind && (isSuspect(one) || isSuspect(reading)))
+      if (isBeside(reading) && !reading.isLeftBehind && (mustBeAlone(one) || mustBeAlone(reading)))
         accuse('L9', `${messageId} starts beside ${reading.delivery.messageId}, which is being read`);
     }
   };

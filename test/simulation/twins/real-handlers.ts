@@ -24,8 +24,8 @@ export const realHandlerTwins: readonly Twin[] = [
     without: 'running side by side after many receives',
     engine: () =>
       replacing<typeof starting>({
-        claimThenRun: (claimThenRun) => (delivery, run, purpose) =>
-          claimThenRun(delivery, run, delivery.receives > 1 ? 'run-alone' : purpose),
+        claimThenRun: (claimThenRun) => (delivery, run, tried) =>
+          claimThenRun(delivery, run, delivery.receives > 1 ? { ...tried, isSuspect: true } : tried),
       }),
     focus: { ...slow, ...down, fifo: false },
   },
