@@ -9,6 +9,7 @@ export { createConsumer } from '../../lib/consumer/event.ts';
 export { consumerSettings } from '../../lib/consumer/settings.ts';
 export { attemptFor } from '../../lib/consumer/whole-event/attempt-for.ts';
 export { WholeEventMiddleware } from '../../lib/consumer/whole-event/middleware.ts';
+export { wrapHandlerIn } from '../../lib/consumer/whole-event/wrap-handler.ts';
 export { createGate } from '../../lib/invocation/gate.ts';
 export { batchedClaims } from '../../lib/store/batching.ts';
 export { claimStore } from '../../lib/store/claim-store.ts';

@@ -25,6 +25,8 @@ export interface FakeSqsOptions {
   readonly maxReceiveCount?: number;
   /** @default true */
   readonly deadLetterQueue?: boolean;
+  /** More attributes of the queue, such as `VisibilityTimeout`. */
+  readonly attributes?: Readonly<Record<string, string>>;
 }
 
 export const deadLetterQueueUrl = 'https://sqs.us-east-1.amazonaws.com/000000000000/test-dlq';
@@ -58,7 +60,7 @@ export function fakeSqs(options: FakeSqsOptions = {}): FakeSqs {
 }
 
 function usual(
-  { maxReceiveCount = 5, deadLetterQueue = true }: FakeSqsOptions,
+  { maxReceiveCount = 5, deadLetterQueue = true, attributes = {} }: FakeSqsOptions,
   visibility: Map<string, number>,
 ): Record<string, Answer> {
   return {
@@ -68,12 +70,13 @@ function usual(
     GetQueueAttributes: () => ({
       Attributes: deadLetterQueue
         ? {
+            ...attributes,
             RedrivePolicy: JSON.stringify({
               deadLetterTargetArn: 'arn:aws:sqs:us-east-1:000000000000:test-dlq',
               maxReceiveCount,
             }),
           }
-        : {},
+        : attributes,
     }),
     ChangeMessageVisibilityBatch: ({ Entries }) => {
       for (const { ReceiptHandle, VisibilityTimeout } of Entries) {
