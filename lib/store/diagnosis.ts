@@ -51,7 +51,7 @@ export function repairOf(error: unknown): string | undefined {
 /** The error for a call that failed: a `ConfigurationError` if no retry can help, else a `StoreUnavailableError`. */
 export function failureOf(cause: unknown, target: CallTarget): Error {
   if (isNamed(cause, 'StoreUnavailableError') || isNamed(cause, 'ConfigurationError')) return cause as Error;
-  const { name = typeof cause, code } = Object(cause);
+  const { name = typeof cause, code, $metadata } = Object(cause);
   const claimTable = `the claim table "${target.tableName}"`;
   const repair = repairOf(cause);
   if (repair !== undefined) {
@@ -65,9 +65,17 @@ export function failureOf(cause: unknown, target: CallTarget): Error {
   const why = /^[A-Z][A-Z0-9_]+$/.test(code) ? code : name;
   const text =
     target.writes.length === 0
-      ? `${claimTable} did not answer (${why})`
+      ? `${claimTable} ${failureText(why, $metadata?.httpStatusCode)}`
       : `${transactionName(target.writes)} failed (${why})`;
   return new StoreUnavailableError(busyTablesOf(cause, target) ?? text, { cause });
+}
+
+function failureText(why: string, status = 0): string {
+  if (status < 500) return `did not answer (${why})`;
+  // DynamoDB's own errors are JSON. moto sends an error page for a batched INSERT.
+  const advice =
+    why === 'SyntaxError' ? '; on an emulator such as moto, set dynamoClaims({ batching: false })' : '';
+  return `answered with status ${status} (${why})${advice}`;
 }
 
 /** The error for a call whose time is up. `cause` is the last answer that was retried, if there was one. */
