@@ -1,4 +1,5 @@
 import { expectWithin } from '../lib/core/checks.ts';
+import { sqsSdk } from '../lib/invocation/patient-sqs.ts';
 
 /** A message that was sent: parked, or a follow-up. */
 export interface SentMessage {
@@ -89,6 +90,7 @@ export function memorySqs(options: MemorySqsOptions = {}): MemorySqs {
       Successful: Entries.map((entry) => ({ Id: entry.Id, ...(giveBack(entry) && {}) })),
       Failed: [],
     }),
+    DeleteMessageBatch: ({ Entries = [] }) => ({ Successful: Entries.map(({ Id }) => ({ Id })), Failed: [] }),
   };
 
   return {
@@ -96,13 +98,19 @@ export function memorySqs(options: MemorySqsOptions = {}): MemorySqs {
     returned,
     async send(command) {
       const name = String(command?.constructor?.name).replace(/Command$/, '');
-      const answer = answers[name];
+      const answer = answers[name] ?? answers[await nameByClass(command, Object.keys(answers))];
       if (answer === undefined) {
         throw new Error(`memorySqs does not know ${name}; it knows ${Object.keys(answers).join(', ')}`);
       }
       return answer(command.input);
     },
   };
+}
+
+/** A minifier renames the SDK's classes, but not its exports. */
+async function nameByClass(command: unknown, names: readonly string[]): Promise<string> {
+  const sdk = await sqsSdk();
+  return names.find((name) => command instanceof Reflect.get(sdk, `${name}Command`)) ?? '';
 }
 
 function redrivePolicy(queueUrl: string, maxReceiveCount: number): string {
