@@ -151,6 +151,7 @@ function startWorkers(
     aws,
     queueUrl: pair.queueUrl,
     workers,
+    freezes: true,
     tellsImports: options.watch === true,
     ...(duplicate !== undefined
       ? { duplicate: seededDuplicates({ probability: duplicate, seed: 'local' }) }

@@ -5,18 +5,23 @@ import { isOutcomeStep } from '../chaos/worker-messages.ts';
 export const fastBackoffSeconds = 1;
 
 /**
- * Makes failed messages visible again after a second, also during an outage. Only failed ones: a
- * message that another worker still holds, or that the handler asked for later, keeps its time.
+ * Makes returned messages visible again after a second, also after a timeout or a crash and during an outage. A message
+ * that another worker still holds, or that the handler asked for later, keeps its time.
  */
 export function fastBackoff(sqs: SQSClient, queueUrl: string): Report {
-  /** The last outcome of each message. Handlers without claims report none. */
-  const told = new Map<string, string>();
+  /** For each worker, the messages of its invocation that keep their time. */
+  const waiting = new Map<number, Set<string | undefined>>();
   return (event) => {
-    if (event.type === 'step' && isOutcomeStep(event.step))
-      told.set(event.step.messageId ?? '', event.step.event);
+    if (event.type === 'delivered') waiting.set(event.worker, new Set());
+    if (event.type === 'step' && isOutcomeStep(event.step)) {
+      const { event: outcome, messageId } = event.step;
+      if (outcome === 'in-flight' || outcome === 'deferred') waiting.get(event.worker)?.add(messageId);
+    }
     if (event.type !== 'answered' && event.type !== 'failed') return;
+    // A worker that ended before its answer has set no time.
+    const hasEnded = event.type === 'failed' && (event.reason === 'timed-out' || event.reason === 'died');
     for (const { record } of event.returned) {
-      if (!['failed', 'outage'].includes(told.get(record.messageId) ?? 'failed')) continue;
+      if (!hasEnded && waiting.get(event.worker)?.has(record.messageId)) continue;
       const change = {
         QueueUrl: queueUrl,
         ReceiptHandle: record.receiptHandle,

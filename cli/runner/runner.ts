@@ -142,6 +142,11 @@ export interface RunnerOptions {
    * @default false
    */
   readonly tellsImports?: boolean;
+  /**
+   * Whether a worker is frozen between invocations, as on Lambda. Windows has no signal for that, and ignores it.
+   * @default false
+   */
+  readonly freezes?: boolean;
   /** Is told everything that happens. */
   readonly onEvent?: Report;
 }
@@ -185,6 +190,7 @@ export function settleOptions(options: RunnerOptions, queue: QueueState): Runner
       timeoutMillis: timeoutSeconds * 1_000,
       region: options.aws.region,
       tellsImports: options.tellsImports ?? false,
+      freezes: options.freezes === true && process.platform !== 'win32',
       env: {
         SQS_ONCE_PARTIAL_RESPONSES: String(reportBatchItemFailures),
         ...options.aws.env,

@@ -16,6 +16,8 @@ export interface WorkerProgram {
   readonly env: Readonly<Record<string, string>>;
   /** Whether it tells which files the handler imports, as steps `{ imports: file }`. */
   readonly tellsImports: boolean;
+  /** Whether the process is stopped from each answer until its next invocation. */
+  readonly freezes: boolean;
 }
 
 /** How one invocation ended. */
@@ -56,6 +58,7 @@ export class Worker {
   #hear: (word: WorkerWord) => void = () => {};
   #countdown: Countdown | undefined;
   #paused = false;
+  #frozen = false;
   #used = false;
 
   constructor(program: WorkerProgram, listener: WorkerListener) {
@@ -105,6 +108,7 @@ export class Worker {
 
   async invoke(records: readonly SqsRecord[], requestId: string): Promise<InvocationEnd> {
     this.#used = true;
+    this.#thaw();
     const { handler: _notPartOfIt, ...context } = this.#identity;
     const { timeoutMillis } = this.#program;
     const answer = this.#nextWord(timeoutMillis);
@@ -117,9 +121,20 @@ export class Worker {
     // If the process has ended, `ended` reports it.
     this.#child.send(invoke, () => {});
     const word = await answer;
+    if (word.type === 'runner:answered' || word.type === 'runner:threw') this.#freeze();
     if (word.type === 'runner:answered') return { status: 'answered', json: word.json };
     if (word.type === 'runner:threw') return { status: 'threw', error: word.error };
     return { status: word.type === 'timed-out' ? 'timed-out' : 'died' };
+  }
+
+  /** On Lambda, work that the handler did not wait for goes on in the next invocation, or never. */
+  #freeze(): void {
+    if (this.#program.freezes) this.#frozen = killGroup(this.pid, 'SIGSTOP');
+  }
+
+  #thaw(): void {
+    if (this.#frozen && !this.#paused) killGroup(this.pid, 'SIGCONT');
+    this.#frozen = false;
   }
 
   /** The next message of the process, or that it timed out or ended. A message after the timeout is ignored. */
@@ -173,7 +188,10 @@ export class Worker {
 
   async stop(): Promise<void> {
     if (this.#paused) this.kill('SIGKILL');
-    await endProcess(this.#child);
+    const ending = endProcess(this.#child);
+    // A stopped process does not act on SIGTERM. Thawed before it, it would do its late work.
+    this.#thaw();
+    await ending;
     await this.ended;
   }
 }

@@ -1,4 +1,5 @@
 // `sqs-once local` does what its options say: the real command, real worker processes, real emulators.
+import { setTimeout as sleep } from 'node:timers/promises';
 import { GetQueueAttributesCommand } from '@aws-sdk/client-sqs';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { guarded, newProject, ours, type Project, saying } from '../cli/local-project.ts';
@@ -92,6 +93,35 @@ test('--fast-backoff: a message that keeps failing is in the dead-letter queue w
   opened.type(JSON.stringify({ customer: 'alice' }));
   await opened.shown(/delivery 5 {2}acknowledged {2}parked: attempts-exhausted/);
   expect(await project.run(opened, 'dlq', 'list', 'welcome-dlq')).toMatch(/attempts-exhausted.*no stamps/);
+});
+
+test.each([
+  ['is killed at its timeout', 'for (;;);'],
+  ['outlives its deadline in a step', "await attempt.step('slow', () => new Promise(() => {}));"],
+])('--fast-backoff retries a handler that %s, on a queue with few receives', async (_, work) => {
+  const handler = guarded(`if (attempt.number === 1) { ${work} }`);
+  project.write('welcome.js', handler.replace('maxAttempts: 2, backoff', ''));
+  const queue = ['--queue', 'welcome', '--timeout', '3', '--visibility', '900', '--dlq', '5'];
+  const opened = await project.open('--handler', 'welcome.handler', ...queue, '--fast-backoff');
+  opened.type(JSON.stringify({ customer: 'alice' }));
+  await opened.shown(/completed, attempt 2/);
+});
+
+test('a worker is frozen after its answer, so late work waits for the next invocation', async () => {
+  const work = `const wait = (millis) => new Promise((resolve) => setTimeout(resolve, millis));
+    effect(body.customer);
+    await globalThis.late;
+    globalThis.late = wait(2_000).then(() => effect('late for ' + body.customer));`;
+  project.write('welcome.js', guarded(work));
+  const opened = await project.open('--handler', 'welcome.handler', '--queue', 'welcome', '--workers', '1');
+  opened.type(JSON.stringify({ customer: 'alice' }));
+  await opened.shown(/acknowledged {2}completed/);
+  await sleep(2_500);
+  expect(project.effects()).toEqual(['alice']);
+  opened.type(JSON.stringify({ customer: 'bob' }));
+  await opened.shown(/acknowledged {2}completed/, 2);
+  expect(await opened.stop()).toBe(0);
+  expect(project.effects().toSorted()).toEqual(['alice', 'bob', 'late for alice']);
 });
 
 describe('a table that does not exist', () => {

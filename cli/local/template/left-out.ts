@@ -1,5 +1,5 @@
 import type { StackConsumer } from './consumer.ts';
-import { queueSettings } from './seed.ts';
+import { indexesOf, queueSettings } from './seed.ts';
 import {
   aliasTypes,
   membersOf,
@@ -14,8 +14,6 @@ import {
 
 /** Properties that change what a handler sees on AWS, and have no effect locally. */
 const unsupported = [
-  'GlobalSecondaryIndexes',
-  'LocalSecondaryIndexes',
   'StreamSpecification',
   'FilterCriteria',
   'ScalingConfig',
@@ -58,6 +56,8 @@ function leftOutProperties(template: Template, resource: Resource): readonly str
   return Object.entries({ ...properties, ...membersOf(properties.RedrivePolicy) }).flatMap(
     ([name, value]) => {
       if (unsupported.includes(name)) return `${name}: not supported locally`;
+      if (name.endsWith('SecondaryIndexes') && indexesOf(value).length < [value].flat().length)
+        return `${name}: an index with a value that exists only on AWS is not created`;
       if (name === 'RedrivePolicy' && !redriveOf(template, resource).target)
         return `${name}: its queue is not in this template`;
       const isUnknown = settings.includes(name) && [value].flat().map(textOf).includes(undefined);

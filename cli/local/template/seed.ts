@@ -2,6 +2,7 @@ import {
   type AttributeDefinition,
   CreateTableCommand,
   type KeySchemaElement,
+  type LocalSecondaryIndex,
   UpdateTimeToLiveCommand,
 } from '@aws-sdk/client-dynamodb';
 import { CreateQueueCommand, SetQueueAttributesCommand } from '@aws-sdk/client-sqs';
@@ -90,18 +91,36 @@ async function seedQueue(aws: LocalAws, { id, properties }: Resource): Promise<S
   return { url, arn: (await readQueue(aws.sqs(), url)).arn };
 }
 
-/** Creates a table with its keys and TTL, without indexes and streams. Returns its name. */
+/** The indexes whose name, keys and projection are known. Their capacity is left out, because the local table has none. */
+export function indexesOf(written: unknown): LocalSecondaryIndex[] {
+  return listOf(written).flatMap((index) => {
+    const { IndexName, KeySchema, Projection } = membersOf(index);
+    const { ProjectionType = 'KEYS_ONLY', NonKeyAttributes = [] } = membersOf(Projection);
+    const keyNames = [KeySchema].flat().map((key) => membersOf(key).AttributeName);
+    const values = [IndexName, keyNames, ProjectionType, NonKeyAttributes].flat();
+    if (values.map(textOf).includes(undefined)) return [];
+    const projected = { ProjectionType, ...(ProjectionType === 'INCLUDE' && { NonKeyAttributes }) };
+    return { IndexName, KeySchema, Projection: projected } as LocalSecondaryIndex;
+  });
+}
+
+/** Creates a table with its keys, indexes and TTL, without streams. Returns its name. */
 async function seedTable(aws: LocalAws, { id, properties }: Resource): Promise<string> {
   const TableName = textOf(properties.TableName) ?? id;
   const keys = listOf(properties.KeySchema) as KeySchemaElement[];
+  const globalIndexes = indexesOf(properties.GlobalSecondaryIndexes);
+  const localIndexes = indexesOf(properties.LocalSecondaryIndexes);
+  const indexKeys = [...globalIndexes, ...localIndexes].flatMap(({ KeySchema = [] }) => KeySchema);
   const attributes = listOf(properties.AttributeDefinitions) as AttributeDefinition[];
   await aws.dynamo().send(
     new CreateTableCommand({
       TableName,
       KeySchema: keys,
       AttributeDefinitions: attributes.filter(({ AttributeName }) =>
-        keys.some((key) => key.AttributeName === AttributeName),
+        [...keys, ...indexKeys].some((key) => key.AttributeName === AttributeName),
       ),
+      ...(globalIndexes.length > 0 && { GlobalSecondaryIndexes: globalIndexes }),
+      ...(localIndexes.length > 0 && { LocalSecondaryIndexes: localIndexes }),
       BillingMode: 'PAY_PER_REQUEST',
     }),
   );
