@@ -20,7 +20,8 @@ export interface Attempt {
   readonly isLast: boolean;
   /**
    * Aborted when the invocation's time runs out or the claim is lost. To stop half-way, throw: then the message is
-   * tried again, or parked with `abandoned: 'park'`. A handler that returns has done its work, whatever its signal says.
+   * tried again, or parked with `abandoned: 'park'`. A handler that returns has done its work, whatever its signal says,
+   * unless one of its steps was refused or aborted.
    *
    * @example
    * ```ts
@@ -45,13 +46,14 @@ export interface Attempt {
    * `work`. The result goes through JSON, also the first time. Steps may run side by side.
    *
    * A message has at most 100 steps, with 64 KiB of results together. A result that cannot be stored parks the message,
-   * and its work is not repeated.
+   * and its work is not repeated. If a step is refused or its end is unknown, the message is not done, even if you catch
+   * the error.
    *
-   * @param name the same in every attempt: 1 to 128 characters, without `=`. It appears in logs and spans.
+   * @param name the same in every attempt: 1 to 128 characters. It appears in logs and spans.
    * @throws what `work` throws; the next attempt runs it again
-   * @throws StepUnknownError when work with `abandoned: 'park'` was cut off. The message is parked.
+   * @throws StepUnknownError when work with `atMostOnce` may have been done. It is reconciled, or the message is parked.
    * @throws TypeError for a name that is used twice, and for a step, `transaction` or `followUps` inside a step
-   * @throws ConfigurationError under `claim: 'with-commit'`
+   * @throws ConfigurationError for wrong options, and under `claim: 'with-commit'`
    * @throws FencedOutError once the attempt was aborted
    * @example
    * ```ts
@@ -59,7 +61,11 @@ export interface Attempt {
    * await attempt.step('mail', () => mailer.send({ charge: charge.id }));
    * ```
    */
-  step<Result>(name: string, work: () => Result, options?: StepOptions): Promise<Jsonified<Awaited<Result>>>;
+  step<Result>(
+    name: string,
+    work: () => Result,
+    options?: StepOptions<NoInfer<Awaited<Result>>>,
+  ): Promise<Jsonified<Awaited<Result>>>;
   /** Writes that commit together with the outcome, or not at all. */
   readonly transaction: AttemptTransaction;
   /** Messages recorded with the outcome and sent after it. */

@@ -1,4 +1,10 @@
-import { noSteps, type StepAttributes } from '../core/steps.ts';
+import {
+  countedAttempts,
+  dateUnknownEnds,
+  noSteps,
+  requestExpiry,
+  type StepAttributes,
+} from '../core/steps.ts';
 import type { ClaimRow } from '../core/words.ts';
 import type { Claim } from '../invocation/delivery.ts';
 import type { Release } from '../store/port.ts';
@@ -27,18 +33,19 @@ export function claimRow(rowKey: string, free: Free, wish: Wish, terms: Terms): 
   // Another message of its key has no say in what was asked for when that one was brought back.
   const isAsked = before === undefined || isBroughtBack(before, mark);
   const effects = latest(isAsked ? mark?.effects : undefined, before?.effects);
+  const steps = carriedSteps(before, wish);
   const claimed = {
     claim: rowKey,
     status: 'leased',
     fence: (free.over?.fence ?? 0) + 1,
     owner: wish.owner,
     leaseEndsAt: terms.leaseEndsAt,
-    expiresAt: terms.expiresAt,
+    expiresAt: wish.isRequest && steps ? requestExpiry(steps, terms.expiresAt) : terms.expiresAt,
     firstClaimedAt: firstClaimedAt(before, wish),
     messageId: wish.messageId,
     fingerprint,
     effects,
-    ...carriedSteps(before, wish),
+    ...steps,
   } as const;
   if (wish.purpose === 'park') return { attempts: 0, ...before, ...claimed };
 
@@ -46,7 +53,7 @@ export function claimRow(rowKey: string, free: Free, wish: Wish, terms: Terms): 
   const redrive = latest(isAfresh ? mark?.redrive : undefined, before?.redrive);
   return {
     ...claimed,
-    attempts: (isAfresh ? 0 : (before?.attempts ?? 0)) + 1,
+    attempts: (isAfresh || before === undefined ? 0 : countedAttempts(before)) + 1,
     claimedAt: wish.nowMillis,
     redrive,
     parkId: before?.parkId,
@@ -59,7 +66,8 @@ export function claimRow(rowKey: string, free: Free, wish: Wish, terms: Terms): 
 export function carriedSteps(before: ClaimRow | undefined, wish: Wish): StepAttributes | undefined {
   if (before?.steps === undefined) return undefined;
   if (!inheritsSteps(before, wish)) return noSteps;
-  const { steps, stepsVersion, stepsFingerprint } = before;
+  const { stepsVersion, stepsFingerprint } = before;
+  const steps = dateUnknownEnds(before, wish.nowMillis);
   return { steps, stepsVersion, stepsFingerprint: wish.fingerprint ?? stepsFingerprint };
 }
 

@@ -1,5 +1,5 @@
 import { leaseIsOver, rowIsExpired, skewMillis } from '../core/lease.ts';
-import { unfinishedSteps } from '../core/steps.ts';
+import { countedAttempts, hasStepForPerson } from '../core/steps.ts';
 import { type ClaimRow, letGoReason } from '../core/words.ts';
 import { type Fingerprinted, isOtherPayload } from '../message/fingerprint.ts';
 import type { RedriveMark } from '../message/once-attribute.ts';
@@ -51,7 +51,7 @@ export type Decision =
   | { readonly status: 'only-alone'; readonly row: ClaimRow }
   /** The last attempt's end is unknown, and a person is to look at it: to be parked without running. */
   | { readonly status: 'abandoned'; readonly row: ClaimRow }
-  /** A step that must not repeat has no recorded end, and nobody has answered for it: to be parked without running. */
+  /** A step that must not repeat has no recorded end, no `reconcile` and no answer: to be parked without running. */
   | { readonly status: 'step-unknown'; readonly row: ClaimRow }
   /** Attempts are used up, or a person let go of it: to be parked without running. */
   | { readonly status: 'exhausted'; readonly row: ClaimRow }
@@ -147,11 +147,11 @@ export function attemptLimit(row: Pick<ClaimRow, 'outageSince'>, wish: Wish): nu
 
 function isExhausted(row: ClaimRow, wish: Wish): boolean {
   const isFirstCrash = row.attempts === 1 && row.reason === undefined && mayHaveKilled(row);
-  return row.attempts >= attemptLimit(row, wish) && !(isFirstCrash && wish.forgivesFirstCrash);
+  return countedAttempts(row) >= attemptLimit(row, wish) && !(isFirstCrash && wish.forgivesFirstCrash);
 }
 
 function hasUnknownStep(row: ClaimRow, wish: Wish): boolean {
-  return wish.purpose !== 'park' && unfinishedSteps(row).length > 0 && inheritsSteps(row, wish);
+  return wish.purpose !== 'park' && hasStepForPerson(row) && inheritsSteps(row, wish);
 }
 
 /**

@@ -58,7 +58,7 @@ export async function runAttempt(
           invocation.late.set(claimed.messageId, ending);
           return ending;
         });
-        return returnStillRunning(claimed, error);
+        return returnStillRunning(claimed, attempt, error);
       }
       default:
         return run satisfies never;
@@ -70,7 +70,11 @@ export async function runAttempt(
  * The invocation has to answer while the handler still runs. The claim stays, so the message waits at least until the
  * lease has expired. The row notes that the worker did not crash, so the next attempt need not run alone.
  */
-async function returnStillRunning(claimed: Claimed<ReadDelivery>, error: Error): Promise<Ending> {
+async function returnStillRunning(
+  claimed: Claimed<ReadDelivery>,
+  attempt: OpenAttempt,
+  error: Error,
+): Promise<Ending> {
   const { claim, invocation } = claimed;
   tell(claimed, 'failed', { ...attemptOf(claim), error });
   const { store } = invocation.settings;
@@ -78,5 +82,6 @@ async function returnStillRunning(claimed: Claimed<ReadDelivery>, error: Error):
   const landing = await store.timeOut(claim, nowMillis, callLimit(invocation)).catch(() => undefined);
   if (landing?.status === 'refused' && !isOwn(claim, landing.row)) return fencedOut(claimed);
   const freeInMillis = untilFree(claimed, claim.row.leaseEndsAt ?? 0);
+  if (attempt.progress()?.hasAdvanced) return returned(freeInMillis);
   return returned(Math.max(freeInMillis, waitMillis(invocation, claim.row.attempts) ?? 0), 'failed');
 }

@@ -62,9 +62,8 @@ export class FencedOutError extends errorNamed('FencedOutError') {}
 export class EffectKeyExpiredError extends errorNamed('EffectKeyExpiredError') {}
 
 /**
- * A step with `abandoned: 'park'` was cut off, so its provider may have done the work. The message is parked with the
- * reason `step-unknown`, also if the handler catches this error. Throw it inside such a step where the provider's answer
- * leaves the end open.
+ * A step that must not repeat failed, but its provider may have done the work. The message is not done, also if the
+ * handler catches this error: a later attempt calls the step's `reconcile`, or it is parked with the reason `step-unknown`.
  */
 export class StepUnknownError extends errorNamed('StepUnknownError') {}
 

@@ -6,7 +6,9 @@ import type { Handled } from '../core/handled.ts';
 import type { ClaimRow } from '../core/words.ts';
 import type { Claimed } from '../invocation/delivery.ts';
 import { type AttemptInternals, internalsKey } from '../steps/internals.ts';
+import { failIfInterrupted, Interruptions } from '../steps/interruptions.ts';
 import { SkippableWork } from '../steps/skippable-work.ts';
+import type { StepProgress } from '../steps/step-progress.ts';
 import { Steps } from '../steps/steps.ts';
 import { effectKey, ensureEffectKeyAlive } from './effect-key.ts';
 import { type CollectedFollowUps, createFollowUps } from './follow-ups.ts';
@@ -35,6 +37,9 @@ export interface OpenAttempt {
   readonly face: Attempt;
   readonly transaction: CollectedTransaction;
   readonly followUps: CollectedFollowUps;
+  readonly interruptions: Interruptions;
+  /** How far its steps came. Undefined under `with-commit`. */
+  progress(): StepProgress | undefined;
   /** Tells the handler to stop; from here on nothing can be collected. */
   abort(reason: Error): void;
   /** Called when the handler has ended. Waits for its steps, and returns how the attempt ends. */
@@ -69,10 +74,15 @@ export function openAttempt(facts: AttemptFacts, ambient: Ambient): OpenAttempt 
     parentId: facts.parentId,
     ensureOpen: ensureCollectable('attempt.followUps'),
   });
+  const interruptions = new Interruptions();
   let steps: Steps | undefined;
+  const openSteps = () => {
+    steps ??= new Steps(claimed, { skippable, interruptions, signal, abort: (why) => controller.abort(why) });
+    return steps;
+  };
   let hasEnded = false;
   const face: Attempt & { [internalsKey](): AttemptInternals } = {
-    [internalsKey]: () => ({ claimed, skippable }),
+    [internalsKey]: () => ({ claimed, skippable, interruptions }),
     number: facts.number,
     ...previousAttempt(facts.previous),
     isLast: facts.isLast,
@@ -81,8 +91,7 @@ export function openAttempt(facts: AttemptFacts, ambient: Ambient): OpenAttempt 
     followUps: followUps.face,
     async step(name, work, options) {
       refuseLate(hasEnded);
-      steps ??= new Steps(claimed, { skippable, signal, abort: (reason) => controller.abort(reason) });
-      return (await steps.step(name, work, options)) as never;
+      return (await interruptions.check(openSteps).step(name, work, options)) as never;
     },
     effectKey(name, options = {}) {
       ensureOpen();
@@ -99,10 +108,13 @@ export function openAttempt(facts: AttemptFacts, ambient: Ambient): OpenAttempt 
     face: Object.freeze(face),
     transaction,
     followUps,
+    interruptions,
+    progress: () => claimed && openSteps().progress,
     finish(handler) {
       hasEnded = true;
       const ended = limits.explain(handler);
-      return steps?.finish(ended) ?? ended;
+      const hasSteps = steps !== undefined || claimed?.claim.row.steps !== undefined;
+      return hasSteps ? openSteps().finish(ended) : failIfInterrupted(ended, interruptions);
     },
     abort(reason) {
       warnOnce(
@@ -116,8 +128,9 @@ export function openAttempt(facts: AttemptFacts, ambient: Ambient): OpenAttempt 
 
 /** What the row tells of the run before this one. The error in a row without an end is an older run's. */
 function previousAttempt(row: ClaimRow | undefined): { readonly previousAttempt?: PreviousAttempt } {
-  // A run that met an outage is not counted, but it ran.
-  if (row?.claimedAt === undefined || (row.attempts === 0 && row.outageSince === undefined)) return {};
+  if (row?.claimedAt === undefined) return {};
+  // A run that met an outage or got steps done may not be counted, but it ran.
+  if (row.attempts === 0 && row.outageSince === undefined && row.steps === undefined) return {};
   const { claimedAt, settledAt, lastError } = row;
   return {
     previousAttempt: {

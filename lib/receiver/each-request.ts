@@ -11,6 +11,7 @@ import { leaveBehind, runClaimed } from '../handle/run.ts';
 import { attemptOf, type Claimed, type Work } from '../invocation/delivery.ts';
 import { openEngineInvocation, tell } from '../invocation/invocation.ts';
 import type { OnceEvent, OnceEventType } from '../observe/events.ts';
+import { explainFailure, millisUntilReconcile } from '../settle/after-steps.ts';
 import { recordOutcome, releaseClaim, tendSettled, type Unsettled } from '../settle/record.ts';
 import { roomForResult } from '../settle/result.ts';
 import { arriveRequest, type RequestWork } from './arrive.ts';
@@ -179,7 +180,7 @@ function runRequest(claimed: Claimed<GuardedRequest>): Promise<PlainResponse> {
         return reply.response;
       }
       case 'threw':
-        return fail(claimed, run.error);
+        return fail(claimed, attempt, run.error);
       case 'no-room':
         await giveBack(claimed, undefined, 'unstarted');
         return problem('unavailable');
@@ -207,8 +208,8 @@ async function settle(claimed: Claimed, attempt: OpenAttempt, { response }: Repl
   const text = recordText(response, roomForResult(attempt));
   const recorded = await recordOutcome(claimed, attempt, text, text);
   if (recorded.status === 'fenced-out') return fencedOut(claimed);
-  if (recorded.status === 'impossible') return fail(claimed, recorded.cause);
-  if ('error' in recorded) return fail(claimed, recorded.error);
+  if (recorded.status === 'impossible') return fail(claimed, attempt, recorded.cause);
+  if ('error' in recorded) return fail(claimed, attempt, recorded.error);
   const isOwing = recorded.status === 'completed' && recorded.unsent !== undefined;
   return isOwing ? problem('follow-ups-unsent') : response;
 }
@@ -217,14 +218,18 @@ async function settle(claimed: Claimed, attempt: OpenAttempt, { response }: Repl
  * The handler threw, or what it collected could not be committed: given back, and thrown on. Unless a commit whose
  * reply was lost had landed after all: then this is the work's retry.
  */
-async function fail(claimed: Claimed, thrown: unknown): Promise<PlainResponse> {
+async function fail(claimed: Claimed, attempt: OpenAttempt, cause: unknown): Promise<PlainResponse> {
+  const { kind, error: thrown } = explainFailure(attempt, cause);
   const later = wantedBackAfterSeconds(thrown);
   const type = later === undefined ? 'failed' : 'deferred';
-  const why = { counts: later === undefined, error: thrown };
+  const why = { counts: later === undefined && kind !== 'no-table', error: thrown };
   const settled = await giveBack(claimed, why, type, { error: toError(thrown) });
   if (settled !== undefined) return replay(claimed, settled);
-  if (later !== undefined) return problem('unavailable', { afterMillis: later * 1_000 });
-  if (isNamed(thrown, 'StoreUnavailableError')) return problem('unavailable');
+  if (later !== undefined || kind === 'to-reconcile') {
+    const afterMillis = Math.max((later ?? 0) * 1_000, millisUntilReconcile(claimed, attempt));
+    return problem('unavailable', { afterMillis });
+  }
+  if (kind === 'no-time' || isNamed(thrown, 'StoreUnavailableError')) return problem('unavailable');
   if (isNamed(thrown, 'StepUnknownError')) return problem('step-unknown');
   if (isNamed(thrown, 'InboxKeyReusedError')) return problem('key-reused');
   // Not 500: a retry would reach the same limit. Other libraries have errors of this name, but not TypeErrors.

@@ -2,11 +2,13 @@ import { isCutOff } from '../foreign-errors/causes.ts';
 import { isNamed, toError, wantedBackAfterSeconds } from '../foreign-errors/thrown.ts';
 import type { OpenAttempt } from '../handle/open-attempt.ts';
 import { acknowledged, type Claimed, type Ending, type ReadDelivery } from '../invocation/delivery.ts';
+import { explainFailure, millisUntilReconcile } from './after-steps.ts';
 import { isLastDelivery, oweFollowUps } from './dead-letter.ts';
 import { failOnMisconfiguration, fencedOut, giveBack } from './give-back.ts';
 import { parkMessage, parkReasonOf } from './park.ts';
 import { recordOutcome } from './record.ts';
 import { outcomeOf } from './result.ts';
+import { waitMillis } from './visibility.ts';
 import { isOutage, waitForOutage } from './wait-for-outage.ts';
 
 /**
@@ -53,18 +55,38 @@ export async function settleAttempt(
 export type Blame = 'message' | 'event' | 'shared-event';
 
 /** Settles an attempt whose user code threw. */
-export function failAttempt(
+export async function failAttempt(
   claimed: Claimed<ReadDelivery>,
   attempt: OpenAttempt,
   thrown: unknown,
   blame?: Blame,
 ): Promise<Ending> {
+  const ending = await endFailure(claimed, attempt, thrown, blame);
+  if (ending.status !== 'returned' || ending.visibleInMillis === undefined) return ending;
+  return {
+    ...ending,
+    visibleInMillis: Math.max(ending.visibleInMillis, millisUntilReconcile(claimed, attempt)),
+  };
+}
+
+async function endFailure(
+  claimed: Claimed<ReadDelivery>,
+  attempt: OpenAttempt,
+  thrown: unknown,
+  blame: Blame | undefined,
+): Promise<Ending> {
+  const { invocation, receives } = claimed;
   const { signal } = attempt.face;
-  const mustNotRepeat = claimed.invocation.settings.abandoned === 'park' && claimed.key !== undefined;
-  if (mustNotRepeat && hasUnknownEnd(thrown, signal))
+  const { kind, error } = explainFailure(attempt, thrown);
+  const mustNotRepeat = invocation.settings.abandoned === 'park' && claimed.key !== undefined;
+  if (mustNotRepeat && parkReasonOf(error) === undefined && hasUnknownEnd(thrown, signal))
     return parkMessage(claimed, 'abandoned', toError(thrown));
-  if (isOutage(claimed, thrown, signal)) return waitForOutage(claimed, thrown);
-  return retryOrPark(claimed, thrown, blame);
+  if (kind === 'no-table') {
+    if (await isLastDelivery(claimed)) return parkMessage(claimed, 'last-delivery', error);
+    return giveBack(claimed, 'store-unavailable', { counts: false, error }, waitMillis(invocation, receives));
+  }
+  if (isOutage(claimed, error, signal)) return waitForOutage(claimed, error);
+  return retryOrPark(claimed, error, blame);
 }
 
 /** Whether the handler stopped waiting for a call that its provider may have carried out. */

@@ -3,6 +3,7 @@ import { lastErrorOf } from '../foreign-errors/error-summary.ts';
 import { isNamed } from '../foreign-errors/thrown.ts';
 import { attemptOf, type Claimed, type Ending, type ReadDelivery } from '../invocation/delivery.ts';
 import { expiryOf, persist, tell, type Unavailable } from '../invocation/invocation.ts';
+import { unreconciledError } from '../steps/step-parking.ts';
 import type { Parking } from '../store/port.ts';
 import { isOwnSettle } from '../store/statements.ts';
 import { deadLetterQueueOf, hold, isHeld, parkFailed, sendParked } from './dead-letter.ts';
@@ -38,6 +39,8 @@ export async function parkMessage(
   error: unknown,
 ): Promise<Ending> {
   const { claim, invocation } = claimed;
+  const unreconciled = unreconciledError(claim, reason, error);
+  if (unreconciled !== undefined) return parkMessage(claimed, 'step-unknown', unreconciled);
   const { store, maxAttempts } = invocation.settings;
   const nowMillis = store.ambient.wallMillis();
   // Without `settledAt` the row says that the end of the run is unknown.

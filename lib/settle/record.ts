@@ -5,6 +5,7 @@ import { isNamed } from '../foreign-errors/thrown.ts';
 import type { OpenAttempt } from '../handle/open-attempt.ts';
 import { attemptOf, type Claimed, type EngineInvocation, type Work } from '../invocation/delivery.ts';
 import { callLimit, expiryOf, persist, tell, type Unavailable } from '../invocation/invocation.ts';
+import { expiryWithSteps } from '../steps/step-log.ts';
 import { recordAfterDenial } from '../store/denial.ts';
 import type { CallLimit, CommitLanding, Settlement } from '../store/port.ts';
 import { isOwnSettle } from '../store/statements.ts';
@@ -101,7 +102,9 @@ function settledNow(claimed: Claimed): Pick<Settlement, 'settledAt' | 'expiresAt
   const expiresAt = expiryOf(claimed, settledAt);
   const { row, steps } = claimed.claim;
   const endsSteps = steps !== undefined || row.steps !== undefined;
-  return { settledAt, ...(expiresAt !== row.expiresAt && { expiresAt }), ...(endsSteps && { endsSteps }) };
+  // A step may have moved the expiry.
+  if (endsSteps) return { settledAt, expiresAt, endsSteps };
+  return { settledAt, ...(expiresAt !== row.expiresAt && { expiresAt }) };
 }
 
 /** An event that came too late is a no-op that is remembered: nothing applied, never tried again. */
@@ -191,7 +194,12 @@ export async function releaseClaim(claimed: Claimed, run?: Unsettled): Promise<R
       : run.counts
         ? { attempts, ...lastErrorOf(run.error), settledAt }
         : { attempts: attempts - 1, settledAt };
-  const release = { ...changes, ...run?.notes, ...claim.steps, expiresAt: expiryOf(claimed, settledAt) };
+  const release = {
+    ...changes,
+    ...run?.notes,
+    ...claim.steps,
+    expiresAt: expiryWithSteps(claimed, settledAt),
+  };
   const landing = await persist(invocation, (limit) => store.release(claim, release, limit));
   if (landing.status === 'landed') return { status: 'released' };
   if (landing.status === 'unavailable') return landing;

@@ -1,5 +1,6 @@
 import type { Attempt } from '../api/attempt.ts';
 import type { Claimed } from '../invocation/delivery.ts';
+import type { Interruptions } from './interruptions.ts';
 import type { SkippableWork } from './skippable-work.ts';
 
 /** What `sqs-once/sql` needs to know of an attempt. */
@@ -7,6 +8,7 @@ export interface AttemptInternals {
   /** Its claim, row and settings. Absent under `with-commit`. */
   readonly claimed: Claimed | undefined;
   readonly skippable: SkippableWork;
+  readonly interruptions: Interruptions;
 }
 
 /** Registered, so that another loaded copy of the package finds it. It holds a function: a logged attempt shows no key. */

@@ -25,24 +25,29 @@ export class SkippableWork {
     }
   }
 
+  /** The label of the work from inside which this is read. */
+  get enclosing(): string | undefined {
+    const running = current.getStore();
+    return running?.guard === this && !running.hasEnded ? running.label : undefined;
+  }
+
   /** @throws StepUsageError when it is called from inside such work */
   refuseInside(what: string): void {
-    const running = current.getStore();
-    if (running?.guard !== this || running.hasEnded) return;
+    if (this.enclosing === undefined) return;
     throw new StepUsageError(
-      `${what} is used inside ${running.label}, which a later attempt skips; return what you need from it, and use ${what} after it`,
+      `${what} is used inside ${this.enclosing}, which a later attempt skips; return what you need from it, and use ${what} after it`,
     );
   }
 }
 
-/** Names are typed in `--step-done name=result`, and appear in logs. */
-const nameForm = /^[^=\p{Cc}\p{Cs}]{1,128}$/u;
+/** Names are typed in commands, and appear in logs. */
+const nameForm = /^[^\p{Cc}\p{Cs}]{1,128}$/u;
 
 /** @throws StepUsageError unless `name` can name work and `work` is a function */
 export function checkNamedWork(of: string, name: unknown, work: unknown): void {
   if (typeof name !== 'string' || name.trim() === '' || !nameForm.test(name)) {
     throw new StepUsageError(
-      `${of} was given ${shown(name).slice(0, 140)} as its name; give 1 to 128 characters, without "=" and control characters`,
+      `${of} was given ${shown(name).slice(0, 140)} as its name; give 1 to 128 characters, without control characters`,
     );
   }
   if (typeof work !== 'function') {

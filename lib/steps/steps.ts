@@ -1,211 +1,132 @@
 import type { StepOptions } from '../api/step.ts';
-import { checkOptions, oneOf } from '../core/checks.ts';
 import { ConfigurationError, LimitExceededError, StepUsageError, shown, warnOnce } from '../core/errors.ts';
-import { type Handled, handled } from '../core/handled.ts';
+import type { Handled } from '../core/handled.ts';
 import { stepUnknownError } from '../core/steps.ts';
-import { isCutOff, kindsOf } from '../foreign-errors/causes.ts';
-import { toError } from '../foreign-errors/thrown.ts';
-import { attemptOf, type Claimed } from '../invocation/delivery.ts';
-import { tell } from '../invocation/invocation.ts';
-import type { NamedStepEventType } from '../observe/events.ts';
+import type { Claimed } from '../invocation/delivery.ts';
+import { failIfInterrupted } from './interruptions.ts';
 import { refuseStepInTransaction } from './open-transaction.ts';
-import { checkNamedWork, type SkippableWork } from './skippable-work.ts';
+import { checkNamedWork } from './skippable-work.ts';
 import { StepLog } from './step-log.ts';
-import { decodeResult, encodeResult } from './step-result.ts';
+import { checkedStep, type Step } from './step-options.ts';
+import { StepProgress } from './step-progress.ts';
+import { decodeResult } from './step-result.ts';
+import { type StepContext, StepRunner } from './step-runner.ts';
+import { warnOfStep } from './step-warnings.ts';
 
 /** Each step writes the whole row again. */
 export const mostSteps = 100;
 
-const optionChecks = { abandoned: oneOf('run', 'park') };
-
-/** What steps need of their attempt. */
-export interface StepContext {
-  readonly skippable: SkippableWork;
-  readonly signal: AbortSignal;
-  abort(reason: Error): void;
-}
-
-/**
- * `attempt.step`, for one attempt.
- *
- *   recorded ─▶ its result
- *   otherwise ─▶ (record the start) ─▶ work ─┬─ returns ─▶ record the result ─▶ its result
- *                                            ├─ throws ──▶ (remove the start) ─▶ the error
- *                                            └─ (is cut off ─▶ the start stays ─▶ parked)
- *
- * What is in brackets happens only with `abandoned: 'park'`.
- */
+/** `attempt.step`, for one attempt: which steps it may take, and whether it is done. `StepRunner` runs each of them. */
 export class Steps {
   private readonly claimed: Claimed;
   private readonly context: StepContext;
   private readonly log: StepLog;
+  private readonly runner: StepRunner;
   private readonly names = new Set<string>();
-  private readonly runs: Promise<unknown>[] = [];
-  private readonly running = new Set<string>();
-  private readonly unknown: string[] = [];
-  /** Parks the message even if the handler catches it: an outcome would erase what a person has to look at. */
-  private parkingError: Error | undefined;
+  private readonly running = new Map<Step, Promise<unknown>>();
+  readonly progress: StepProgress;
 
-  /** @throws ConfigurationError where steps cannot be recorded */
+  /** @throws ConfigurationError where there is no claim */
   constructor(claimed: Claimed | undefined, context: StepContext) {
     if (claimed === undefined) {
       throw new ConfigurationError(
         "attempt.step records its result in the claim, and claim: 'with-commit' has none while the handler runs; give claim: 'first'",
       );
     }
-    const { store } = claimed.invocation.settings;
-    if (store.recordSteps === undefined) {
-      throw new ConfigurationError(
-        'attempt.step needs a store with the method recordSteps; use dynamoClaims() or memoryClaims(), or add it to your store',
-      );
-    }
     this.claimed = claimed;
     this.context = context;
-    this.log = new StepLog(claimed, store.recordSteps.bind(store), context.abort);
+    this.log = new StepLog(claimed, context.abort);
+    this.progress = new StepProgress(claimed.invocation);
+    this.runner = new StepRunner(claimed, context, this.log, this.progress);
   }
 
-  async step(name: string, work: () => unknown, options: StepOptions = {}): Promise<unknown> {
+  async step(name: string, work: () => unknown, options?: StepOptions): Promise<unknown> {
+    const step = this.context.interruptions.check(() => this.admit(name, work, options));
+    const run = this.runner.run(step).then(() => this.resultOf(step));
+    this.running.set(step, run);
+    return run.finally(() => this.running.delete(step));
+  }
+
+  /** Ends the attempt's steps once its handler has ended, and returns how the attempt ends. */
+  async finish(handler: Handled): Promise<Handled> {
+    const { interruptions } = this.context;
+    if (handler.status === 'returned') await this.waitForUnawaited();
+    const ended = failIfInterrupted(handler, interruptions);
+    if (ended.status === 'returned') return this.checkUnreached(ended);
+    // `Promise.all` rejects at the first failure while other steps still run. They keep the claim until they are recorded.
+    await Promise.allSettled(this.running.values());
+    const { settings } = this.claimed.invocation;
+    const { cutOff } = this.runner;
+    // Where no call of the consumer may repeat, another error must not hide a step that was cut off.
+    const mustNotRepeat = 'abandoned' in settings && settings.abandoned === 'park';
+    return mustNotRepeat && cutOff !== undefined ? { status: 'threw', error: cutOff } : ended;
+  }
+
+  private admit(name: string, work: () => unknown, options: StepOptions | undefined): Step {
+    this.log.ensureWritable();
     checkNamedWork('attempt.step', name, work);
-    checkOptions('attempt.step', options, optionChecks, "{ abandoned: 'park' }, or nothing");
+    const step = checkedStep(name, work, options);
     this.context.skippable.refuseInside('attempt.step');
     refuseStepInTransaction(name);
-    this.reserveName(name);
-    if (this.log.records.has(name)) {
-      this.emit('step-skipped', name);
-      return this.resultOf(name);
-    }
-    this.running.add(name);
-    const run = this.run(name, work, options.abandoned === 'park').finally(() => this.running.delete(name));
-    this.runs.push(run);
-    return run;
+    this.reserveName(step);
+    return step;
   }
 
-  /**
-   * Ends the attempt's steps once its handler has ended, and returns how the attempt ends. `Promise.all` rejects at the
-   * first failure while other steps still run: they keep the claim until they are recorded.
-   */
-  async finish(handler: Handled): Promise<Handled> {
-    if (handler.status === 'returned') this.warnOfRunningStep();
-    const allEnded = Promise.allSettled(this.runs);
-    // A handler that returned has done its work, even if a step that it did not await never ends.
-    await (handler.status === 'threw' ? allEnded : Promise.race([allEnded, aborted(this.context.signal)]));
-    if (this.parkingError !== undefined) return { status: 'threw', error: this.parkingError };
-    const { settings } = this.claimed.invocation;
-    if (handler.status === 'returned' || !('abandoned' in settings) || settings.abandoned !== 'park')
-      return handler;
-    // No call of this consumer may repeat, so an earlier refusal must not hide a step that was cut off.
-    const cutOff = (await allEnded)
-      .filter((end) => end.status === 'rejected')
-      .find(({ reason }) => isCutOff(reason));
-    return cutOff === undefined ? handler : { status: 'threw', error: cutOff.reason };
-  }
-
-  private warnOfRunningStep(): void {
-    const [name] = this.running;
-    if (name === undefined) return;
-    warnOnce(
-      'step not awaited',
-      `the handler returned while step ${shown(name)} was still running, so that step is not retried if it fails. Await every step; in a loop use for...of or Promise.all, not forEach`,
-    );
-  }
-
-  private reserveName(name: string): void {
+  private reserveName({ name, label }: Step): void {
     if (this.names.has(name)) {
       throw new StepUsageError(
-        `step ${shown(name)} is used twice in one attempt; give each step its own name, in a loop with the item's id or index. To retry a call, retry inside the step`,
+        `${label} is used twice in one attempt; give each step its own name, in a loop with the item's id. To retry a call, retry inside the step`,
       );
     }
     if (new Set([...this.log.records.keys(), ...this.names, name]).size > mostSteps) {
       throw new LimitExceededError(
-        `step ${shown(name)} is one more than the limit of ${mostSteps} steps for a message; put more work into one step, or send a follow-up for each item to another queue`,
+        `${label} is one more than the limit of ${mostSteps} steps for a message; send one message for each item (docs/recipes.md#pay-a-long-list)`,
       );
     }
     this.names.add(name);
   }
 
-  private async run(name: string, work: () => unknown, mustNotRepeat: boolean): Promise<unknown> {
-    await this.prepare(name, mustNotRepeat);
-    this.emit('step-started', name);
-    const end = await this.context.skippable.run(`step ${shown(name)}`, () =>
-      handled(work).then(failOnErrorStatus),
-    );
-    if (end.status === 'threw') {
-      if (mustNotRepeat && this.mayBeDone(end.error)) throw this.markUnknown(name, end.error);
-      this.emit('step-failed', name, { error: toError(end.error) });
-      if (mustNotRepeat) await this.withdrawStart(name);
-      throw end.error;
-    }
-    this.log.set(name, { status: 'done', ...encodeResult(end.value, [...this.log.records.values()]) });
-    // Without the table the handler still gets the result: if this was its last step, nothing has to run again.
-    const error = await this.log.save().catch((lost: Error) => {
-      this.emit('step-failed', name, { error: lost });
-      throw lost;
-    });
-    this.emit('step-done', name, error && { error });
-    return this.resultOf(name);
-  }
-
-  /** Throws unless the work may start: the attempt goes on, and the row has everything that it needs first. */
-  private async prepare(name: string, mustNotRepeat: boolean): Promise<void> {
-    const { signal } = this.context;
-    if (this.parkingError !== undefined) throw this.parkingError;
-    signal.throwIfAborted();
-    if (mustNotRepeat) this.log.set(name, { status: 'started' });
-    const unsaved = mustNotRepeat || this.log.isBehind ? await this.log.save() : undefined;
-    const error = unsaved ?? (await this.log.confirmLease());
-    if (error === undefined && !signal.aborted) return;
-    this.log.set(name, undefined);
-    throw error ?? signal.reason;
-  }
-
-  /** Whether the provider may have done the work in spite of this error. */
-  private mayBeDone(thrown: unknown): boolean {
-    // The work may say so itself, or a misuse may have ended it after its call to the provider.
-    const isOpen = kindsOf(thrown).some((kind) => kind === 'StepUnknownError' || kind === 'StepUsageError');
-    return this.context.signal.aborted || isCutOff(thrown) || isOpen;
-  }
-
-  /** Leaves the step's start in the row, and returns the error that parks the message. */
-  private markUnknown(name: string, thrown: unknown): Error {
-    this.emit('step-failed', name, { error: toError(thrown), reason: 'step-unknown' });
-    this.unknown.push(name);
-    this.parkingError = stepUnknownError(this.unknown, thrown);
-    return this.parkingError;
-  }
-
-  /** Lets a step that must not repeat run again after it failed. */
-  private async withdrawStart(name: string): Promise<void> {
-    this.log.set(name, undefined);
-    await this.log.save();
-  }
-
-  private resultOf(name: string): unknown {
+  private resultOf({ name, label }: Step): unknown {
     const { result, notKept } = this.log.records.get(name) ?? {};
     if (notKept === undefined) return decodeResult(result);
-    this.parkingError ??= new LimitExceededError(
-      `step ${shown(name)} is done, but its result was not stored: ${notKept}. Return only what later steps need, and give this message its result with --step-done`,
+    const error = new LimitExceededError(
+      `${label} is done, but its result was not stored: ${notKept}. Return only what later steps need, and give this message its result with --step-done`,
     );
-    throw this.parkingError;
+    throw this.context.interruptions.add({ kind: 'failed', error });
   }
 
-  private emit(
-    type: NamedStepEventType,
-    step: string,
-    more?: { readonly error: Error; readonly reason?: string },
-  ): void {
-    tell(this.claimed, type, { ...attemptOf(this.claimed.claim), step, ...more });
+  /** A handler that returned is done even if a step never ends, provided that step has started and may repeat. */
+  private async waitForUnawaited(): Promise<void> {
+    const [first] = this.running.keys();
+    if (first === undefined) return;
+    warnOnce(
+      'step not awaited',
+      `the handler returned while ${first.label} was still running, so that step is not retried if it fails. Await every step; in a loop use for...of or Promise.all, not forEach`,
+    );
+    await Promise.race([Promise.allSettled(this.running.values()), aborted(this.context.signal)]);
+    const needed = [...this.running].filter(
+      ([{ name, mustNotRepeat }]) => mustNotRepeat || !this.runner.started.has(name),
+    );
+    await Promise.allSettled(needed.map(([, run]) => run));
   }
-}
 
-/** `fetch` returns for a 503 too. A step that passed its response on would be recorded as done, with the result `{}`. */
-function failOnErrorStatus(end: Handled): Handled {
-  if (end.status === 'threw' || Object.prototype.toString.call(end.value) !== '[object Response]') return end;
-  const response = end.value as Response;
-  if (response.status < 400) return end;
-  return {
-    status: 'threw',
-    error: new Error(`the step returned a response with status ${response.status}`, { cause: response }),
-  };
+  /** The handler returned, perhaps by another path than an earlier attempt took. Its outcome would erase the steps. */
+  private checkUnreached(returned: Handled): Handled {
+    const unreached = [...this.log.records.values()].filter(({ name }) => !this.names.has(name));
+    const unknown = unreached.filter(({ status }) => status !== 'done').map(({ name }) => name);
+    if (unknown.length > 0) {
+      const error = stepUnknownError(unknown, undefined, 'The handler returned without reaching it');
+      return { status: 'threw', error };
+    }
+    if (unreached.length > 0) {
+      const labels = unreached.map(({ name }) => `step ${shown(name)}`).join(', ');
+      warnOfStep(
+        'unreached',
+        `the handler returned without reaching ${labels}, which an earlier attempt did. If it took another path, both paths have run (docs/steps.md#take-the-same-path-in-every-attempt)`,
+      );
+    }
+    return returned;
+  }
 }
 
 function aborted(signal: AbortSignal): Promise<unknown> {

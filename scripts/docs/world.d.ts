@@ -31,7 +31,10 @@ declare global {
     ): Promise<{ id: string }>;
   };
   const pool: import('pg').Pool;
-  const courier: { book(order: unknown): Promise<{ trackingId: string }> };
+  const courier: {
+    book(order: unknown): Promise<{ trackingId: string }>;
+    find(orderId: string): Promise<{ trackingId: string } | undefined>;
+  };
   const mailer: { send(mail: unknown, options?: { idempotencyKey: string }): Promise<void> };
   const tracer: { addEvent(name: string, attributes: object): void };
   const sendWelcomeMail: (address: string) => Promise<void>;

@@ -75,19 +75,24 @@ test('a broken twin whose takeover ignores new steps is caught', () =>
 const survivesReordering: Law<WorldOptions> = async (twin) => {
   const { w, steps } = shipping(twin);
   w.faults.intercept(async ({ purpose, count, make }) => {
-    if (purpose === 'recordSteps' && count === 1) await w.clock.wait(100);
+    if (purpose === 'recordSteps' && count === 1)
+      void w.clock
+        .wait(100)
+        .then(make)
+        .catch(() => {});
     return make();
   });
   let recorded: unknown;
   const deliver = w.consumer(async (_, { step }) => {
     await Promise.all([step('a', () => 1), step('b', () => w.clock.wait(10))]);
+    await w.clock.wait(200);
     recorded = steps();
   });
   await w.clock.until(deliver([m1]));
   expect(recorded).toEqual(['a done', 'b done']);
 };
 
-test('a write that arrives late does not erase a step beside it', () => survivesReordering({}));
+test('a copy of a write that arrives late does not erase a step beside it', () => survivesReordering({}));
 
 test('a broken twin that takes any version of the steps is caught', () =>
   caught(survivesReordering({ table: withoutCondition(/stepsVersion >=/) })));

@@ -49,7 +49,7 @@ test.each([{}, { maxAttempts: 1 }, { abandoned: 'park' }])(
 );
 
 test('a broken twin that overlooks a started step is caught', async () => {
-  const engine = await engineWith({ unfinishedSteps: () => [] });
+  const engine = await engineWith({ readSteps: () => [] });
   await caught(parksAfterCrash({}, { engine }).then(() => {}));
 });
 
@@ -142,9 +142,9 @@ test('a refusal is recorded before the handler goes on, so a later crash parks n
 test('it does not run if the signal came while its start was written', async () => {
   const { w, ship, calls, steps } = shipping();
   w.faults.intercept(({ purpose, make }) =>
-    purpose === 'recordSteps' ? w.clock.wait(20).then(make) : make(),
+    purpose === 'recordSteps' ? w.clock.wait(520).then(make) : make(),
   );
-  const deliver = w.consumer((message, attempt) => w.clock.wait(9_490).then(() => ship(message, attempt)));
+  const deliver = w.consumer((message, attempt) => w.clock.wait(8_990).then(() => ship(message, attempt)));
   await w.clock.until(deliver([m1], w.clock.context(10_000)));
   expect([calls, steps()]).toEqual([[], []]);
 });

@@ -152,7 +152,7 @@ const misuses: [string, (attempt: Attempt) => unknown][] = [
     'attempt.followUps is used inside',
     ({ step, followUps }) => step('a', () => followUps.send({ queueUrl: 'https://sqs/1/q', body: 1 })),
   ],
-  ['without "="', ({ step }) => step('a=b', nothing)],
+  ['without control characters', ({ step }) => step('a\nb', nothing)],
   ['1 to 128 characters', ({ step }) => step(' ', nothing)],
   ['is not a function', ({ step }) => step('a', Promise.resolve() as never)],
   [

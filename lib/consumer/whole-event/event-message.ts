@@ -23,6 +23,8 @@ import { type Done, done, type Result, unknownValue } from './results.ts';
 /** Where a message is paused, or how it ended. `repeats`: it has the key of an earlier message and waits for that one. */
 export type Stage = 'read' | 'claimed' | 'handler' | 'repeats' | Ending['status'];
 
+const notStarted = Symbol('not started');
+
 /**
  * One message of a whole event. It is read, claimed, run and settled like any other, but pauses twice for the rest of
  * the event: after its claim, and while the handler runs.
@@ -105,13 +107,15 @@ export class EventMessage {
     this.forget = rememberAttempt({ record: this.record, given: this.given, attempt });
     this.result = await this.pause<Result>('handler');
     if (this.result.status === 'rejected') throw this.result.reason;
+    // A return would count as a handler that left out its recorded steps.
+    if (this.result.but === 'not-started') throw notStarted;
     return this.result.value;
   }
 
   private settle(claimed: Claimed<ReadDelivery>, attempt: OpenAttempt, value: unknown): Promise<Ending> {
     const { but } = this.result as Done;
     const hasCollected = attempt.transaction.freeze().length + attempt.followUps.freeze().length > 0;
-    if (but === 'not-started' || (but === 'out-of-turn' && hasCollected)) return giveBackUnstarted(claimed);
+    if (but === 'out-of-turn' && hasCollected) return giveBackUnstarted(claimed);
     const text =
       value === unknownValue
         ? notKept('the handler answered for the whole event')
@@ -120,6 +124,7 @@ export class EventMessage {
   }
 
   private async fail(claimed: Claimed<ReadDelivery>, attempt: OpenAttempt, error: unknown): Promise<Ending> {
+    if (error === notStarted) return giveBackUnstarted(claimed);
     const blame = this.blame();
     const ending = await failAttempt(claimed, attempt, error, blame);
     const failedTogether =
