@@ -45,6 +45,8 @@ export interface Run {
   error: unknown;
   /** Whether it has writes or follow-ups to commit. */
   collected: boolean;
+  /** Whether its steps may keep it from counting: one was refused, or its time ran out after it got one done. */
+  isExcused?: () => boolean;
 }
 
 /** A body that is being read. */

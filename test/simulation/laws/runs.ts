@@ -16,7 +16,8 @@ export const runsStartUnderTheirClaim: LawIn = (world, accuse) => ({
     if (run.number !== run.work.row?.attempts) {
       accuse('L9', `attempt ${run.number} is recorded as attempt ${run.work.row?.attempts}`);
     }
-    if (run.work.failedRuns >= world.plan.maxAttempts) {
+    const excused = run.work.runs.filter((one) => one.era === run.era && isFailure(one) && one.isExcused?.());
+    if (run.work.failedRuns - excused.length >= world.plan.maxAttempts) {
       accuse(
         'L9',
         `it runs again after ${run.work.failedRuns} failed runs of at most ${world.plan.maxAttempts}`,

@@ -21,21 +21,34 @@ export async function takeSteps(
   wait: () => Promise<void>,
 ): Promise<void> {
   const { court, faults, plan, dice } = world;
+  const started = new Set<string>();
+  let hasAdvanced = false;
+  let isRefused = false;
+  run.isExcused = () => isRefused || (hasAdvanced && attempt.signal.aborted);
   const step = (name: string) =>
-    attempt.step(
-      name,
-      async () => {
-        world.tell(run.process.name, `${run.id} works on ${name}`);
-        if (faults.strikes(plan.habits.throws / 3)) throw new Error('the provider refused');
-        court.hear('stepWorked', run, name);
-        await wait();
-        if (!faults.strikes(plan.habits.crashes / 3)) return run.id;
-        if (dice.percent(50)) throw Object.assign(new Error('no answer'), { code: 'ECONNRESET' });
-        run.process.crash(`crashes in ${name}`);
-        return new Promise(() => {});
-      },
-      { abandoned: name === booking ? 'park' : 'run' },
-    );
+    attempt
+      .step(
+        name,
+        async () => {
+          started.add(name);
+          world.tell(run.process.name, `${run.id} works on ${name}`);
+          if (faults.strikes(plan.habits.throws / 3)) throw new Error('the provider refused');
+          court.hear('stepWorked', run, name);
+          await wait();
+          if (!faults.strikes(plan.habits.crashes / 3)) {
+            hasAdvanced = true;
+            return run.id;
+          }
+          if (dice.percent(50)) throw Object.assign(new Error('no answer'), { code: 'ECONNRESET' });
+          run.process.crash(`crashes in ${name}`);
+          return new Promise(() => {});
+        },
+        { abandoned: name === booking ? 'park' : 'run' },
+      )
+      .catch((error) => {
+        isRefused ||= !started.has(name);
+        throw error;
+      });
   await Promise.all([step('label'), step('mail')]);
   if (plan.steps === 'with a booking') await step(booking);
 }
