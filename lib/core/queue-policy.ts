@@ -48,8 +48,8 @@ export function retryWaitMillis(policy: QueuePolicy, used: Used, backoffMillis: 
 const spreadMillis = 15_000;
 
 /**
- * The wait of a message whose handler threw for several messages. With equal waits they would share every batch, and
- * all reach the dead-letter queue for the error of one.
+ * The wait of a message whose failure returns other messages too. With equal waits they would share every batch, and
+ * all fail again for the error of one.
  *
  * @param chance a random number in [0, 1)
  */
@@ -73,12 +73,14 @@ export function retriesLeft(
   return maxReceiveCount - receives;
 }
 
-/** Reasons that say only that the tries ran out. */
-const passingReasons: readonly string[] = ['attempts-exhausted', 'last-delivery', 'outage'];
+/** Whether a reason for parking says only that the tries ran out. */
+export function isPassingReason(reason: string): boolean {
+  return reason === 'attempts-exhausted' || reason === 'last-delivery' || reason === 'outage';
+}
 
 /** Whether a message that could not be moved to a dead-letter queue must stay stopped, such as poison. */
 export function isStoppedForGood({ reason }: ClaimRow): boolean {
-  return reason !== undefined && !passingReasons.includes(reason);
+  return reason !== undefined && !isPassingReason(reason);
 }
 
 /** Whether a message may run alone after a crash. That returns other messages, which uses a receive of each. */

@@ -9,6 +9,7 @@ import { isOwnSettle } from '../store/statements.ts';
 import { deadLetterQueueOf, hold, isHeld, parkFailed, sendParked } from './dead-letter.ts';
 import { answerDuplicate } from './duplicate.ts';
 import { failOnMisconfiguration, fencedOut } from './give-back.ts';
+import { mustPauseGroup, pauseGroup } from './pause-group.ts';
 
 /** Errors after which no other attempt can help, by their names. */
 const finalErrors: Readonly<Record<string, ParkReason>> = {
@@ -38,6 +39,7 @@ export async function parkMessage(
   reason: ParkReason,
   error: unknown,
 ): Promise<Ending> {
+  if (await mustPauseGroup(claimed, reason)) return pauseGroup(claimed, error);
   const { claim, invocation } = claimed;
   const unreconciled = unreconciledError(claim, reason, error);
   if (unreconciled !== undefined) return parkMessage(claimed, 'step-unknown', unreconciled);

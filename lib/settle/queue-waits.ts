@@ -11,10 +11,16 @@ type Returns = readonly (readonly [Delivery, Ending])[];
 export async function fitWaitsToQueue(invocation: Invocation, returns: Returns): Promise<Returns> {
   const hasFailure = returns.some(([, ending]) => ![undefined, 'unstarted'].includes(causeOf(ending)));
   if (!hasFailure || !invocation.settings.queueDecides.waits) return returns;
+  // Without partial responses the finished messages come back too.
+  const returnsFinished =
+    !invocation.settings.partialResponses && returns.length < invocation.deliveries.length;
   return Promise.all(
     returns.map(async ([delivery, ending]) => {
       const policy = await invocation.queueForAnswer(delivery.record.eventSourceARN).ownPolicy();
-      return [delivery, policy === undefined ? ending : fitWait(delivery, ending, policy)] as const;
+      return [
+        delivery,
+        policy === undefined ? ending : fitWait(delivery, ending, policy, returnsFinished),
+      ] as const;
     }),
   );
 }
@@ -27,6 +33,7 @@ function fitWait(
   { invocation, receives, sentAtMillis }: Delivery,
   ending: Ending,
   policy: QueuePolicy,
+  returnsFinished: boolean,
 ): Ending {
   if (ending.status !== 'returned' || ending.cause === undefined) return ending;
   if (ending.cause === 'unstarted' && !Number.isFinite(policy.maxReceiveCount)) return ending;
@@ -34,7 +41,9 @@ function fitWait(
   const used = { receives, ageMillis: ambient.wallMillis() - sentAtMillis };
   const ownMillis = retryWaitMillis(policy, used, ending.visibleInMillis ?? 0);
   const millis =
-    ending.cause === 'failed-together' ? spreadWaitMillis(policy, ownMillis, ambient.chance()) : ownMillis;
+    returnsFinished || ending.cause === 'failed-together'
+      ? spreadWaitMillis(policy, ownMillis, ambient.chance())
+      : ownMillis;
   // The queue's own timeout may be longer than any that we can set.
   return returned(millis !== undefined && millis <= longestReturnMillis ? millis : undefined);
 }
