@@ -134,6 +134,8 @@ export class Poller {
         MaxNumberOfMessages: Math.min(most, receiveLimit),
         WaitTimeSeconds,
         MessageSystemAttributeNames: ['All'],
+        // An old SDK drops the newer parameter.
+        AttributeNames: ['All'],
         MessageAttributeNames: ['All'],
       }),
     );

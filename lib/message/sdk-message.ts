@@ -25,7 +25,7 @@ export function toSqsRecord(message: Message, queueArn: string): SqsRecord {
   }
   if (message.Attributes?.ApproximateReceiveCount === undefined) {
     throw new ConfigurationError(
-      "toSqsRecord: the message has no ApproximateReceiveCount; receive it with ['All'] as MessageSystemAttributeNames and MessageAttributeNames",
+      "toSqsRecord: the message has no ApproximateReceiveCount; receive it with ['All'] as MessageSystemAttributeNames (AttributeNames in an old SDK) and MessageAttributeNames",
     );
   }
   return toRecord(message, queueArn);

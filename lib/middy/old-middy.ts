@@ -13,13 +13,13 @@ function oldMiddyError(): Error {
  * return it, and then it rejects.
  *
  * @param release ends what was claimed, as if the handler had returned this rejected promise
- * @throws ConfigurationError under Middy 1, whose request is the handler itself
+ * @throws ConfigurationError under Middy 1, whose request has Lambda's callback
  */
 export function refusalOfOldMiddy(
   request: object,
   release: (failure: Promise<never>) => readonly unknown[],
 ): object | undefined {
-  if (typeof request === 'function') throw oldMiddyError();
+  if ('callback' in request && !('internal' in request)) throw oldMiddyError();
   // Middy 7's `internal` has no prototype, and a request that a test wrote has none at all.
   if (Reflect.get(request, 'internal')?.constructor === undefined) return undefined;
 
