@@ -99,7 +99,12 @@ export function reportText({ name, findings, outage }: Report): string {
 function outageText({ withOptionSeconds, withoutOptionSeconds }: SurvivedOutage): string {
   const inWords = (seconds: number) =>
     durationInWords(seconds < minute ? seconds : seconds - (seconds % minute));
+  const retries =
+    withoutOptionSeconds === 0
+      ? 'a message that fails is not retried'
+      : `retries last ${durationInWords(withoutOptionSeconds)}`;
   return (
+    `  ${retries}\n` +
     `  messages survive an outage of ${inWords(withOptionSeconds)} with the option outage, ` +
     `${inWords(withoutOptionSeconds)} without (if your code keeps the defaults)`
   );

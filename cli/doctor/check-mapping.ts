@@ -37,35 +37,37 @@ function checkState({ state }: MappingFacts): Finding[] {
   ];
 }
 
-function checkResponses({ partialResponses }: MappingFacts, variables: Variables | undefined): Finding[] {
+function checkResponses(
+  { partialResponses, batchSize }: MappingFacts,
+  variables: Variables | undefined,
+): Finding[] {
   const told = variables?.SQS_ONCE_PARTIAL_RESPONSES;
+  const what = 'the event source mapping does not report batch item failures';
+  const loss = 'Lambda deletes the whole batch: failed and running messages are lost';
+  const enable = 'set FunctionResponseTypes to ReportBatchItemFailures';
+  if (!partialResponses && told === 'true') {
+    const why = `SQS_ONCE_PARTIAL_RESPONSES is true, so ${loss}`;
+    const fix = batchSize === 1 ? 'set SQS_ONCE_PARTIAL_RESPONSES to false' : enable;
+    return [error('partial-responses-off', { what, why, fix })];
+  }
+  // A failed invocation then returns only the message that failed.
+  if (batchSize === 1) return [];
+  const cost = 'one failure brings the whole batch back, so every message of it costs another receive';
+  const tell = 'set SQS_ONCE_PARTIAL_RESPONSES to true once all SQS mappings of the function report failures';
   if (!partialResponses && told !== 'false') {
-    return [
-      error('partial-responses-off', {
-        what: 'the event source mapping does not report batch item failures',
-        why: whyResponsesMatter(variables),
-        fix: 'set FunctionResponseTypes to ReportBatchItemFailures, and SQS_ONCE_PARTIAL_RESPONSES to true',
-      }),
-    ];
+    const why = variables ? cost : `SQS_ONCE_PARTIAL_RESPONSES could not be read; if it is true, ${loss}`;
+    return [warning('partial-responses-off', { what, why, fix: `${enable}; ${tell}` })];
   }
   if (partialResponses && variables !== undefined && told !== 'true') {
     return [
       warning('partial-responses-unused', {
         what: `the mapping reports batch item failures, and SQS_ONCE_PARTIAL_RESPONSES is ${told ?? 'not set'}`,
-        why: 'one failure brings the whole batch back, so every message of it costs another receive',
-        fix: 'set SQS_ONCE_PARTIAL_RESPONSES to true',
+        why: cost,
+        fix: tell,
       }),
     ];
   }
   return [];
-}
-
-function whyResponsesMatter(variables: Variables | undefined): string {
-  const loss = 'Lambda deletes the whole batch: failed and running messages are lost';
-  if (variables === undefined) return `SQS_ONCE_PARTIAL_RESPONSES could not be read; if it is true, ${loss}`;
-  return variables.SQS_ONCE_PARTIAL_RESPONSES === 'true'
-    ? `SQS_ONCE_PARTIAL_RESPONSES is true, so ${loss}`
-    : 'one failed message makes the whole batch fail and come back';
 }
 
 function checkConcurrency({ maxConcurrency }: MappingFacts, fn: FunctionFacts | undefined): Finding[] {

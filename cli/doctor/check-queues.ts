@@ -1,9 +1,10 @@
-import { defaults, leastMaxReceiveCount, leastVisibilityTimeoutSeconds } from '../../infra/checks/sums.ts';
+import { adviseReceives, leastVisibilityTimeoutSeconds } from '../../infra/checks/sums.ts';
 import { longestQueueRetentionSeconds } from '../../infra/redelivery-window.ts';
 import { durationInWords } from '../../lib/core/duration.ts';
 import { isToldOf } from './check-variables.ts';
 import { type Facts, type QueueFacts, seen, variablesOf } from './facts.ts';
 import { error, type Finding, warning } from './finding.ts';
+import { givenAttempts, retrySeconds } from './outage.ts';
 
 /** The queue against its function, and the dead-letter queue against the queue. */
 export function checkQueues(facts: Facts): Finding[] {
@@ -36,19 +37,20 @@ function checkVisibility(queue: QueueFacts, facts: Facts): Finding[] {
       batchingWindowSeconds,
     });
     if (queue.visibilityTimeoutSeconds < least) {
-      const most = Math.max(1, Math.floor((queue.visibilityTimeoutSeconds - batchingWindowSeconds) / 6));
+      // Lambda refuses to create or update such a mapping, but the queue can be changed afterwards.
+      const report = queue.visibilityTimeoutSeconds < fn.timeoutSeconds ? error : warning;
       findings.push(
-        error('visibility-too-short', {
+        report('visibility-too-short', {
           what: `the queue hides a message for ${queue.visibilityTimeoutSeconds} s`,
-          why: `6 × the function's timeout of ${fn.timeoutSeconds} s + ${batchingWindowSeconds} s of window is ${least} s; sooner, SQS hands out messages whose function still runs`,
-          fix: `set VisibilityTimeout to at least ${least}, or the function's timeout to at most ${most} s`,
+          why: `6 × the function's timeout of ${fn.timeoutSeconds} s + ${batchingWindowSeconds} s of window is ${least} s; with less, a message can be delivered again while it runs, which uses a receive`,
+          fix: `set VisibilityTimeout to at least ${least}`,
         }),
       );
     }
   }
   if (lease > queue.visibilityTimeoutSeconds) {
     findings.push(
-      error('lease-outlives-visibility', {
+      warning('lease-outlives-visibility', {
         what: `SQS_ONCE_LEASE_SECONDS is ${lease}, the visibility timeout ${queue.visibilityTimeoutSeconds} s`,
         why: 'a message that comes back would wait for the claim of a worker that died',
         fix: `give at most ${queue.visibilityTimeoutSeconds}`,
@@ -61,43 +63,52 @@ function checkVisibility(queue: QueueFacts, facts: Facts): Finding[] {
 function checkReceives(queue: QueueFacts, facts: Facts): Finding[] {
   if (queue.redrive === undefined) {
     return [
-      error('redrive-missing', {
+      warning('redrive-missing', {
         what: 'the queue has no redrive policy',
-        why: 'a message that crashes its worker comes back until it expires, and there is nowhere to park',
-        fix: 'give it a dead-letter queue of the same type',
+        why: `SQS deletes a message that is still failing after ${durationInWords(queue.retentionSeconds)}; a dead-letter queue would keep it, but also end its retries sooner`,
+        fix: "set an alarm on failures in the function's log, so that somebody acts in that time",
       }),
     ];
   }
   const { maxReceiveCount } = queue.redrive;
-  const environment = variablesOf(facts.function) ?? {};
-  const maxAttempts = Number(environment.SQS_ONCE_MAX_ATTEMPTS ?? defaults.maxAttempts);
-  const batchSize = seen(facts.mapping)?.batchSize;
-  const least = leastMaxReceiveCount({ fifo: queue.fifo, maxAttempts, batchSize });
-  const told = isToldOf(environment, queue) ? environment.SQS_ONCE_MAX_RECEIVE_COUNT : undefined;
-  const findings: Finding[] = [];
-  if (maxReceiveCount < least) {
-    const isGuess = seen(facts.function)?.environment.status === 'unseen';
-    const leastForOne = leastMaxReceiveCount({ fifo: queue.fifo, maxAttempts: 1, batchSize });
-    const report = isGuess && maxReceiveCount >= leastForOne ? warning : error;
-    const note = isGuess ? ', and SQS_ONCE_MAX_ATTEMPTS could not be read' : '';
-    findings.push(
-      report('receives-too-few', {
-        what: `the queue's maxReceiveCount is ${maxReceiveCount}${note}`,
-        why: `throttled calls and bounced duplicates cost receives too; ${maxAttempts} attempts need ${least}, or SQS moves messages away that were never tried`,
-        fix: `set maxReceiveCount to at least ${least}`,
-      }),
-    );
-  }
-  if (told !== undefined && Number(told) !== maxReceiveCount) {
-    findings.push(
-      error('receives-disagree', {
-        what: `SQS_ONCE_MAX_RECEIVE_COUNT is ${told}, the queue's maxReceiveCount ${maxReceiveCount}`,
-        why: 'the last delivery is not recognised, so a failing message is dead-lettered without its reason',
-        fix: `set SQS_ONCE_MAX_RECEIVE_COUNT to ${maxReceiveCount}`,
-      }),
-    );
-  }
-  return findings;
+  return [
+    ...checkFewReceives(queue, maxReceiveCount, facts),
+    ...checkToldReceives(queue, maxReceiveCount, facts),
+  ];
+}
+
+function checkFewReceives({ fifo }: QueueFacts, maxReceiveCount: number, facts: Facts): Finding[] {
+  const maxAttempts = givenAttempts(variablesOf(facts.function) ?? {});
+  const advice = adviseReceives(maxReceiveCount, {
+    fifo,
+    maxAttempts,
+    batchSize: seen(facts.mapping)?.batchSize,
+  });
+  if (advice === undefined) return [];
+  const isGuess = seen(facts.function)?.environment.status === 'unseen';
+  const note = isGuess ? ', and SQS_ONCE_MAX_ATTEMPTS could not be read' : '';
+  return [
+    warning('receives-too-few', {
+      what: `the queue's maxReceiveCount is ${maxReceiveCount}${note}`,
+      why: `SQS can move messages that were never tried: ${advice.why}`,
+      fix: `set maxReceiveCount to ${advice.count}`,
+    }),
+  ];
+}
+
+function checkToldReceives(queue: QueueFacts, maxReceiveCount: number, facts: Facts): Finding[] {
+  const { SQS_ONCE_MAX_RECEIVE_COUNT: told, ...others } = variablesOf(facts.function) ?? {};
+  if (told === undefined || !isToldOf(others, queue) || Number(told) === maxReceiveCount) return [];
+  const wouldShortenRetries = retrySeconds(facts, others) < retrySeconds(facts);
+  return [
+    error('receives-disagree', {
+      what: `SQS_ONCE_MAX_RECEIVE_COUNT is ${told}, the queue's maxReceiveCount ${maxReceiveCount}`,
+      why: 'the last delivery is not recognised, so a failing message is dead-lettered too early or without its reason',
+      fix: wouldShortenRetries
+        ? `set maxReceiveCount to ${told}`
+        : `set SQS_ONCE_MAX_RECEIVE_COUNT to ${maxReceiveCount}`,
+    }),
+  ];
 }
 
 function checkDeadLetterQueue(queue: QueueFacts, facts: Facts): Finding[] {
@@ -126,7 +137,7 @@ function checkDeadLetterUrl(queue: QueueFacts, dead: QueueFacts, facts: Facts): 
   const url = environment.SQS_ONCE_DLQ_URL;
   if (url === undefined || !isToldOf(environment, queue) || url.split('/').at(-1) === dead.name) return [];
   return [
-    error('dead-letter-queues-disagree', {
+    warning('dead-letter-queues-disagree', {
       what: `SQS_ONCE_DLQ_URL names ${url.split('/').at(-1)}, the redrive policy ${dead.name}`,
       why: 'failed messages are spread over two queues, and the alarm may watch only one',
       fix: 'name the same queue in both',
@@ -148,7 +159,7 @@ function checkTypes(queue: QueueFacts, dead: QueueFacts): Finding[] {
 
 function checkTime(queue: QueueFacts, dead: QueueFacts): Finding[] {
   const kept = durationInWords(dead.retentionSeconds);
-  if (dead.retentionSeconds < queue.retentionSeconds) {
+  if (!queue.fifo && dead.retentionSeconds < queue.retentionSeconds) {
     return [
       error('dead-letter-retention-too-short', {
         what: `the dead-letter queue keeps messages for ${kept}, the queue for ${durationInWords(queue.retentionSeconds)}`,

@@ -1,5 +1,6 @@
-import { type Facts, type Seen, seen } from './facts.ts';
+import { type Facts, type RightFacts, type Seen, seen } from './facts.ts';
 import { error, type Finding, unseen, warning } from './finding.ts';
+import { retrySeconds } from './outage.ts';
 
 /** The function itself, what its role may do, and what could not be checked. */
 export function checkSurroundings(facts: Facts): Finding[] {
@@ -41,13 +42,7 @@ function checkRights(facts: Facts): Finding[] {
   const refused = seen(facts.rights)?.filter(({ allowed }) => !allowed) ?? [];
   const needed = refused.filter(({ action }) => !batchActions.includes(action));
   const forBatches = refused.filter(({ action }) => batchActions.includes(action));
-  const findings = needed.map(({ action, resource }) =>
-    error('right-missing', {
-      what: `the function's role may not ${action} on ${resource.split(/[:/]/).at(-1)}`,
-      why: rightIsFor[action] ?? 'the function needs it',
-      fix: `allow ${action} on ${resource}; a boundary or an organisation's policy may refuse it too`,
-    }),
-  );
+  const findings = needed.map((right) => missingRight(right, facts));
   const [first] = forBatches;
   if (first === undefined) return findings;
   const actions = forBatches.map(({ action }) => action).join(', ');
@@ -61,6 +56,18 @@ function checkRights(facts: Facts): Finding[] {
   ];
 }
 
+function missingRight({ action, resource }: RightFacts, facts: Facts): Finding {
+  const what = `the function's role may not ${action} on ${resource.split(/[:/]/).at(-1)}`;
+  const why = rightIsFor[action] ?? 'the function needs it';
+  const fix = `allow ${action} on ${resource}; a boundary or an organisation's policy may refuse it too`;
+  if (action !== 'sqs:ChangeMessageVisibility') return error('right-missing', { what, why, fix });
+  // Retries work without this right. With it our backoff applies, which can be shorter than the visibility timeout.
+  const wouldShortenRetries =
+    retrySeconds({ ...facts, rights: { status: 'seen', part: [] } }) < retrySeconds(facts);
+  const first = wouldShortenRetries ? 'give the option backoff: false to keep these waits, then ' : '';
+  return warning('right-missing', { what, why, fix: first + fix });
+}
+
 /** Rights of later versions than the first: without them the runtime sends each claim by itself. */
 const batchActions: readonly string[] = [
   'dynamodb:PartiQLInsert',
@@ -71,7 +78,7 @@ const batchActions: readonly string[] = [
 const rightIsFor: Readonly<Record<string, string>> = {
   'sqs:ReceiveMessage': 'Lambda reads the queue with this role',
   'sqs:DeleteMessage': 'Lambda acknowledges with this role',
-  'sqs:GetQueueAttributes': 'Lambda asks for it, and the last delivery is recognised by it',
+  'sqs:GetQueueAttributes': "Lambda asks for it, and the function reads the queue's retry policy with it",
   'sqs:ChangeMessageVisibility': 'without it every failed message waits for the whole visibility timeout',
   'sqs:SendMessage':
     'without it nothing can be parked: poison comes back until SQS moves it, without a reason',

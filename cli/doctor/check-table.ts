@@ -1,4 +1,4 @@
-import { redeliveryWindow } from '../../infra/redelivery-window.ts';
+import { redeliveryWindow, withoutDeadLetterQueue } from '../../infra/redelivery-window.ts';
 import { durationInWords } from '../../lib/core/duration.ts';
 import { type Facts, seen, type TableFacts, variablesOf } from './facts.ts';
 import { error, type Finding, warning } from './finding.ts';
@@ -108,12 +108,12 @@ function checkRetention(facts: Facts): Finding[] {
   const dead = seen(facts.deadLetterQueue);
   const kept = variablesOf(facts.function)?.SQS_ONCE_RETENTION_SECONDS;
   // Unsaid, the default covers the longest path SQS allows.
-  if (queue === undefined || dead === undefined || kept === undefined) return [];
+  if (queue === undefined || kept === undefined) return [];
+  if (queue.redrive !== undefined && dead === undefined) return [];
   const window = redeliveryWindow({
     retentionSeconds: queue.retentionSeconds,
-    deadLetterRetentionSeconds: dead.retentionSeconds,
     fifo: queue.fifo,
-    redrives: 1,
+    ...(dead ? { deadLetterRetentionSeconds: dead.retentionSeconds, redrives: 1 } : withoutDeadLetterQueue),
     delaySeconds: queue.delaySeconds,
     visibilityTimeoutSeconds: queue.visibilityTimeoutSeconds,
   });

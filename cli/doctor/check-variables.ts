@@ -15,6 +15,7 @@ export const variableNames = [
   'SQS_ONCE_MAX_ATTEMPTS',
   'SQS_ONCE_LEASE_SECONDS',
   'SQS_ONCE_CLAIM',
+  'SQS_ONCE_DISABLED',
 ];
 
 /** The function's own variables, against the runtime and the queue it reads. */
@@ -25,6 +26,7 @@ export function checkVariables(facts: Facts): Finding[] {
   return [
     ...checkNames(variables),
     ...checkValues(variables),
+    ...checkDisabled(variables),
     ...(queue === undefined ? [] : checkQueueUrl(variables, queue)),
   ];
 }
@@ -56,6 +58,17 @@ function checkValues(variables: Variables): Finding[] {
       }),
     ];
   }
+}
+
+function checkDisabled({ SQS_ONCE_DISABLED: value }: Variables): Finding[] {
+  if (!value || value === 'false') return [];
+  return [
+    error('variable-refused', {
+      what: `SQS_ONCE_DISABLED is ${value}`,
+      why: 'it is for unit tests: on Lambda, wrapHandler fails every invocation',
+      fix: 'delete the variable',
+    }),
+  ];
 }
 
 function checkQueueUrl(variables: Variables, queue: QueueFacts): Finding[] {

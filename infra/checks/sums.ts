@@ -1,4 +1,5 @@
 /** The arithmetic behind the checks, where both the defaults and the refusals find it. */
+import { enoughReceives, setsOwnPolicy } from '../../lib/core/queue-policy.ts';
 
 /** What the runtime and Lambda take when nothing is given. */
 export const defaults = { maxAttempts: 5, batchSize: 10 };
@@ -38,8 +39,6 @@ export function leastMaxReceiveCount(limits: Limits): number {
   return maxAttempts * Math.max(3, followers);
 }
 
-const ampleReceives = 15;
-
 /** The least that AWS recommends for a queue that Lambda reads. */
 const recommendedReceives = 5;
 
@@ -52,9 +51,9 @@ export function adviseReceives(
   limits: Limits,
 ): { readonly count: string; readonly why: string } | undefined {
   const notAttempts = 'throttled invocations and returned duplicates count as receives too';
-  if (limits.maxAttempts === undefined && maxReceiveCount < ampleReceives) {
+  if (limits.maxAttempts === undefined && setsOwnPolicy(maxReceiveCount)) {
     if (maxReceiveCount >= recommendedReceives) return undefined;
-    return { count: `a number from ${recommendedReceives} to ${ampleReceives - 1}`, why: notAttempts };
+    return { count: `a number from ${recommendedReceives} to ${enoughReceives - 1}`, why: notAttempts };
   }
   const { maxAttempts = defaults.maxAttempts } = limits;
   const least = leastMaxReceiveCount(limits);

@@ -144,7 +144,7 @@ const faults: readonly (readonly [id: string, spoil: (deployment: Deployment) =>
   [
     'receives-too-few',
     (d) => {
-      d.maxReceiveCount = 14;
+      d.maxReceiveCount = 4;
       delete variables(d).SQS_ONCE_MAX_RECEIVE_COUNT;
     },
   ],
@@ -225,6 +225,7 @@ const faults: readonly (readonly [id: string, spoil: (deployment: Deployment) =>
       }),
   ],
   ['variable-refused', (d) => Object.assign(variables(d), { SQS_ONCE_LEASE_SECONDS: '2' })],
+  ['variable-refused', (d) => Object.assign(variables(d), { SQS_ONCE_DISABLED: 'true' })],
   ['variable-unknown', (d) => Object.assign(variables(d), { SQS_ONCE_MAX_ATTEMPT: '3' })],
   ['function-durable', (d) => Object.assign(d.fn, { DurableConfig: { ExecutionTimeout: 86_400 } })],
   [
@@ -297,23 +298,17 @@ test('variables that could not be decrypted are not called unset', async () => {
   expect(JSON.stringify(findings)).not.toContain('not set');
 });
 
-test.each([
-  [6, 'warning'],
-  [2, 'error'],
-])(
-  'with unreadable variables, which may lower maxAttempts, %s receives have the level %s',
-  async (receives, level) => {
-    const findings = await findingsOf((d) => {
-      undecryptable(d);
-      d.maxReceiveCount = receives;
-    });
-    expect(findings[0]).toMatchObject({
-      id: 'receives-too-few',
-      level,
-      what: expect.stringContaining('could not be read'),
-    });
-  },
-);
+test('advice on receives says when it had to guess maxAttempts', async () => {
+  const [finding] = await findingsOf((d) => {
+    undecryptable(d);
+    d.maxReceiveCount = 2;
+  });
+  expect(finding).toMatchObject({
+    id: 'receives-too-few',
+    level: 'warning',
+    what: expect.stringContaining('could not be read'),
+  });
+});
 
 test('an exported SQS_ONCE_TABLE counts where neither --table nor the function names one', async () => {
   vi.stubEnv('SQS_ONCE_TABLE', 'orders');
@@ -327,10 +322,11 @@ test('an exported SQS_ONCE_TABLE counts where neither --table nor the function n
 test.each([
   [50, '345600', '12 hours with the option outage, 10 minutes without'],
   [50, '3600', '54 minutes with the option outage, 10 minutes without'],
-  [3, '345600', '3 minutes with the option outage, 1 minute without'],
+  [3, '345600', '3 minutes with the option outage, 6 minutes without'],
 ])('%s receives and a retention of %s s survive an outage of %s', async (receives, retention, said) => {
   const facts = await factsOf((d) => {
     d.maxReceiveCount = receives;
+    variables(d).SQS_ONCE_MAX_RECEIVE_COUNT = String(receives);
     d.queue.MessageRetentionPeriod = retention;
   });
   expect(reportText({ name: 'pay', findings: [], outage: survivedOutage(facts) })).toContain(said);
@@ -409,5 +405,5 @@ test('what is read is what, why and fix', async () => {
   const text = reportText({ name: 'pay', findings });
   expect(text).toContain('the queue hides a message for 100 s');
   expect(text).toContain('fix  set VisibilityTimeout to at least 180');
-  expect(text).toContain('1 error, 0 warnings');
+  expect(text).toContain('0 errors, 1 warning');
 });

@@ -24,6 +24,11 @@ const onlyWarned: ReadonlySet<string> = new Set([
   'batch-right-missing',
   'queue-variable',
   'variable-unknown',
+  'visibility-too-short',
+  'lease-outlives-visibility',
+  'redrive-missing',
+  'unseen-deadLetterQueue',
+  'unseen-alarms',
 ]);
 
 /** What the doctor ends with: warnings alone are no reason to stop a pipeline. */
@@ -54,7 +59,7 @@ export const faults: readonly Fault[] = [
   found('visibility-too-short', 'the queue hides a message for 120 s', (ward) =>
     ward.mapping({ MaximumBatchingWindowInSeconds: 30 }),
   ),
-  found('visibility-too-short', 'the queue hides a message for 120 s', (ward) => ward.timeout(1_800)),
+  found('visibility-too-short', 'the queue hides a message for 120 s', (ward) => ward.timeout(120)),
   found('lease-outlives-visibility', 'SQS_ONCE_LEASE_SECONDS is 121, the visibility timeout 120 s', (ward) =>
     ward.variables({ SQS_ONCE_LEASE_SECONDS: '121' }),
   ),
