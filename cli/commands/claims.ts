@@ -3,15 +3,17 @@ import { checkedScope } from '../../lib/core/checks.ts';
 import type { ClaimRow } from '../../lib/core/words.ts';
 import { callerScope, rowKey, unkeyedRowKey } from '../../lib/message/key.ts';
 import { requiredClaimTable } from '../clients.ts';
+import { confirmUndoing } from '../dead-letters/answers/flags.ts';
 import { claimFacts, claimJson } from '../dead-letters/claim-facts.ts';
 import {
+  PartlyReleasedError,
   release,
   releaseConsequence,
   releaseRefusal,
   runningWarning,
 } from '../dead-letters/claim-release.ts';
 import { environmentHelp, exitCode, exitCodeHelp } from '../terminal/exit-code.ts';
-import { factsTable, jsonText, visible } from '../terminal/output.ts';
+import { errorText, factsTable, jsonText, visible } from '../terminal/output.ts';
 import { canAsk, isConfirmed } from '../terminal/prompts.ts';
 import { answersOf, type StepOptions, withStepAnswers } from './step-options.ts';
 
@@ -37,7 +39,10 @@ export function claimsCommand(): Command {
   const release = withStepAnswers(new Command('release'))
     .description('Release a claim: the next delivery of its message runs as a first attempt.')
     .option('--park', 'park the next delivery instead of running it, so that a held FIFO group continues')
-    .option('--yes', 'do not ask, even if a worker may still be running')
+    .option(
+      '--yes',
+      'do not ask, even if a worker may still be running or --step-again names a step that is done',
+    )
     .action(releaseClaim);
   const claims = new Command('claims').description('Show or release the claim of one message.');
   for (const command of [show, release]) {
@@ -72,9 +77,15 @@ async function releaseClaim(key: string | undefined, options: ReleaseOptions): P
   const refusal = releaseRefusal(row, next);
   if (refusal !== undefined) throw new Error(refusal);
   if (!(await isMeant(row, options))) return console.log('Nothing was changed.');
-  const after = await release(store, row, next, answers);
-  if (after !== undefined) print(after, options);
-  if (!options.json) console.log(visible(releaseConsequence(row, after, next)));
+  try {
+    const after = await release(store, row, next, await confirmUndoing(row, answers, options));
+    if (after !== undefined) print(after, options);
+    if (!options.json) console.log(visible(releaseConsequence(row, after, next)));
+  } catch (error) {
+    if (!(error instanceof PartlyReleasedError)) throw error;
+    console.error(errorText(error));
+    process.exitCode = exitCode.partly;
+  }
 }
 
 function rowKeyOf(key: string | undefined, options: ClaimsOptions): string {

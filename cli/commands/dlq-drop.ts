@@ -2,9 +2,10 @@ import { Command } from 'commander';
 import { selectsAll } from '../dead-letters/dead-letter.ts';
 import { tableOf } from '../dead-letters/dead-letter-view.ts';
 import { drop, dropNotes } from '../dead-letters/drop.ts';
+import { cutShortNote } from '../dead-letters/next-steps.ts';
 import { findEmptiable } from '../dead-letters/queue.ts';
 import { exitCode } from '../terminal/exit-code.ts';
-import { counted, jsonText, visible } from '../terminal/output.ts';
+import { counted, errorText, jsonText, visible } from '../terminal/output.ts';
 import { interrupted, isConfirmed } from '../terminal/prompts.ts';
 import {
   type ClaimOptions,
@@ -50,8 +51,8 @@ async function run(given: string | undefined, options: DropOptions): Promise<voi
       );
     },
   });
-  const { found, dropped, failures, left, unread } = end;
-  if (failures.size + left > 0) process.exitCode = exitCode.partly;
+  const { found, dropped, failures, left, unread, error } = end;
+  if (failures.size + left > 0 || error !== undefined) process.exitCode = exitCode.partly;
   else if (found.length === 0 && !selectsAll(selection)) process.exitCode = exitCode.notFound;
   if (options.json) {
     const messages = found.map((view) => ({
@@ -59,9 +60,12 @@ async function run(given: string | undefined, options: DropOptions): Promise<voi
       dropped: dropped.has(view.messageId),
       failure: failures.get(view.messageId),
     }));
-    console.log(jsonText({ queue: queue.url, dropped: dropped.size, messages, unseen: unread.unseen }));
-    return;
+    console.log(
+      jsonText({ queue: queue.url, dropped: dropped.size, messages, unseen: unread.unseen, error }),
+    );
+  } else {
+    for (const [messageId, why] of failures) console.error(visible(`${messageId} was not deleted: ${why}`));
+    for (const note of dropNotes(queue, end, queueArgsOf(queueName, options))) console.log(visible(note));
   }
-  for (const [messageId, why] of failures) console.error(visible(`${messageId} was not deleted: ${why}`));
-  for (const note of dropNotes(queue, end, queueArgsOf(queueName, options))) console.log(visible(note));
+  if (error !== undefined) console.error(errorText(cutShortNote(error)));
 }

@@ -12,6 +12,7 @@ export interface SelectionOptions {
   readonly key?: readonly string[];
   readonly group?: readonly string[];
   readonly message?: readonly string[];
+  readonly contains?: readonly string[];
 }
 
 /** Options that say where claims are. */
@@ -64,9 +65,10 @@ export function withSelection(command: Command): Command {
       'only the message with this message id (its present or its first one) or park id',
       gathered,
     )
+    .option('--contains <text>', 'only messages whose body contains exactly this text', gatheredTexts)
     .addHelpText(
       'after',
-      '\nYou can repeat --reason, --key, --group and --message. A message must match all the options you give.',
+      '\nYou can repeat --reason, --key, --group, --message and --contains. A message must match all the options you give.',
     );
 }
 
@@ -91,14 +93,24 @@ export function withClaimTable(command: Command): Command {
 
 /** The queue, the claims and the selection that the options name. */
 export async function resolveOptions(
-  { reason, key, group, message, scope, table }: SelectionOptions & ClaimOptions,
+  options: SelectionOptions & ClaimOptions,
   find: (sqs: SQSClient) => Promise<DeadLetterQueue>,
 ) {
   const sqs = sqsClient();
   const queue = await find(sqs);
-  const store = await claimTable(table);
-  const selection: Selection = { reasons: reason, keys: key, groups: group, messages: message };
-  return { sqs, queue, store, readClaim: readClaims(store), selection, scope };
+  const store = await claimTable(options.table);
+  return {
+    sqs,
+    queue,
+    store,
+    readClaim: readClaims(store),
+    selection: selectionOf(options),
+    scope: options.scope,
+  };
+}
+
+export function selectionOf({ reason, key, group, message, contains }: SelectionOptions): Selection {
+  return { reasons: reason, keys: key, groups: group, messages: message, contains };
 }
 
 /** The arguments with which a suggested command reaches the same queue and claims as this one. */
@@ -114,6 +126,12 @@ export function queueArgsOf(queue: string, { table, scope }: ClaimOptions): stri
 
 function gatheredReasons(text: string, before: readonly string[] = []): readonly string[] {
   if (!knownReasons.includes(text)) throw new InvalidArgumentError(`Give one of ${knownReasons.join(', ')}.`);
+  return gathered(text, before);
+}
+
+/** With an unset shell variable, `drop --contains "$ORDER"` would delete everything. */
+function gatheredTexts(text: string, before: readonly string[] = []): readonly string[] {
+  if (text === '') throw new InvalidArgumentError('Give a text that is not empty.');
   return gathered(text, before);
 }
 

@@ -1,36 +1,41 @@
-import { Command } from 'commander';
-import { findByKey, type KeySearch } from '../dead-letters/answer-by-key.ts';
-import { reasonOf, type Selection } from '../dead-letters/dead-letter.ts';
-import { keylessNote, unreadNotes } from '../dead-letters/next-steps.ts';
+import { Command, Option } from 'commander';
+import { toError } from '../../lib/foreign-errors/thrown.ts';
+import { exampleLine } from '../dead-letters/answers/file-line.ts';
+import { confirmForAll } from '../dead-letters/answers/flags.ts';
+import { cutShortNote } from '../dead-letters/next-steps.ts';
 import { confirmUncertain } from '../dead-letters/questions.ts';
 import { countsOf, findEmptiable, findTarget } from '../dead-letters/queue.ts';
 import { redrive } from '../dead-letters/redrive.ts';
-import { startReport } from '../dead-letters/redrive-report.ts';
-import { totalOf } from '../dead-letters/unread.ts';
+import { type ReportedEnd, startReport } from '../dead-letters/redrive-report.ts';
+import { nothingUnread, totalOf } from '../dead-letters/unread.ts';
 import { exitCode } from '../terminal/exit-code.ts';
-import { counted, visible } from '../terminal/output.ts';
-import { canAsk, interrupted, withProgress } from '../terminal/prompts.ts';
+import { errorText } from '../terminal/output.ts';
+import { type Advance, canAsk, interrupted, withProgress } from '../terminal/prompts.ts';
+import { withStatusLine } from '../terminal/status-line.ts';
 import {
-  type ClaimOptions,
   countOption,
   operandsOf,
   queueArgsOf,
   rateOption,
   resolveOptions,
-  type SelectionOptions,
   withClaims,
   withQueue,
   withSelection,
 } from './dlq-options.ts';
-import { answersOf, type StepOptions, withStepAnswers } from './step-options.ts';
+import {
+  type AnswerOptions,
+  type GivenAnswers,
+  givenAnswers,
+  type RedriveRequest,
+  withAnswers,
+} from './dlq-redrive-answers.ts';
+import { withStepAnswers } from './step-options.ts';
 
-interface RedriveOptions extends SelectionOptions, ClaimOptions, StepOptions {
+interface RedriveOptions extends AnswerOptions {
   readonly limit?: number;
   readonly rate?: number;
-  readonly dryRun?: true;
   readonly body?: true;
   readonly newEffects?: true;
-  readonly yes?: true;
   readonly to?: string;
 }
 
@@ -41,97 +46,132 @@ export function dlqRedriveCommand(): Command {
     )
     .option('--limit <number>', 'redrive at most this many messages', countOption)
     .option('--rate <number>', 'redrive at most this many messages a second', rateOption)
-    .option('--yes', 'do not ask before messages run again whose work may be done')
-    .option('--dry-run', 'show what would happen, change nothing')
-    .option('--body', 'with an answer for a step: show the body and the results that you gave')
-    .option('--new-effects', 'use new effect keys: providers will repeat what they did before')
     .option(
-      '--to <queue>',
-      'URL or name of the queue to send to (default: the queue each message came from)',
+      '--yes',
+      'do not ask before an answer for many messages, or before work runs again that may be done',
+    )
+    .option('--dry-run', 'show what would happen, change nothing')
+    .option('--body', 'with an answer for one message: show the body and the results that you gave')
+    .option('--new-effects', 'use new effect keys: providers will repeat what they did before')
+    .option('--to <queue>', 'URL or name of the queue to send to (default: the queue each message came from)')
+    .addOption(
+      new Option('--answers <file>', 'redrive the messages in this file, each with its own answer').conflicts(
+        ['stepDone', 'stepAgain'],
+      ),
     );
   return withClaims(withSelection(withStepAnswers(command)))
     .addHelpText('after', answerHelp)
     .action(run);
 }
 
-async function run(given: string | undefined, options: RedriveOptions): Promise<void> {
-  const [queueName] = operandsOf(options, [given], 'queue');
-  const answers = answersOf(options);
-  const hasAnswers = answers.length > 0;
-  if (hasAnswers && (options.message ?? options.key)?.length !== 1) {
-    throw new Error('--step-done and --step-again answer for one message; give --key or --message once');
-  }
-  if (options.body && !hasAnswers) {
-    throw new Error('--body needs --step-done or --step-again; to see a body, use dlq show --body');
+async function run(operand: string | undefined, options: RedriveOptions): Promise<void> {
+  const [queueName] = operandsOf(options, [operand], 'queue');
+  const given = givenAnswers(options);
+  if (options.body && given?.kind !== 'one') {
+    throw new Error(
+      '--body needs --step-done or --step-again for one message; to see a body, use dlq show --body',
+    );
   }
   const queueArgs = queueArgsOf(queueName, options);
   const resolved = await resolveOptions(options, (sqs) => findEmptiable(sqs, queueName, 'redrive'));
-  const { sqs, queue, store } = resolved;
-  if (hasAnswers && store === undefined)
-    throw new Error('an answer is stored in the claim table; give --table, or set SQS_ONCE_TABLE');
-  if (options.newEffects) console.error(newEffectsWarning);
-  if (store === undefined) console.error(noTableWarning);
-  const to = options.to === undefined ? undefined : await findTarget(sqs, queue, options.to);
-  const signal = interrupted();
-  const selection =
-    hasAnswers && options.message === undefined
-      ? selectFound(await findByKey({ ...resolved, signal }, answers), queueArgs, signal)
-      : resolved.selection;
-  if (selection === undefined) return;
-  const request = {
+  const plain = {
     ...resolved,
-    selection,
-    to,
-    steps: store && { store, answers },
-    limit: hasAnswers ? 1 : (options.limit ?? Number.POSITIVE_INFINITY),
+    to: options.to === undefined ? undefined : await findTarget(resolved.sqs, resolved.queue, options.to),
+    limit: options.limit ?? Number.POSITIVE_INFINITY,
     ratePerSecond: options.rate,
     effects: options.newEffects ? Date.now() : undefined,
     dryRun: options.dryRun === true,
-    signal,
+    signal: interrupted(),
   };
-  const asks = canAsk(options) && !options.yes && !options.dryRun;
-  const confirmed = asks ? await confirmUncertain(request, queueArgs) : undefined;
-  if (asks && confirmed === undefined) return console.log('Nothing was changed.');
+  const request = given === undefined ? plain : await withAnswers(plain, given, options, queueArgs);
+  if (request === undefined) return;
+  if (options.newEffects) console.error(newEffectsWarning);
+  if (resolved.store === undefined) console.error(noTableWarning);
 
-  const report = startReport({ ...request, confirmed }, queueArgs);
-  const total = Math.min(totalOf(await countsOf(sqs, queue.url)), request.limit);
-  const end = await withProgress(`Redrive ${queue.name}`, total, options, (advance) =>
-    redrive({ ...request, confirmed, onOutcome: (outcome) => advance(...report.add(outcome)) }),
-  );
-  report.print(end, options);
-  process.exitCode = report.exitCode(end);
+  const asks = canAsk(options) && !options.yes && !options.dryRun;
+  const confirmed = asks ? await confirm(request, given, queueArgs) : request;
+  if (confirmed === undefined) return console.log('Nothing was changed.');
+  await redriveAndReport(confirmed, given, options, queueArgs);
 }
 
-/** Selects the message that a key led to. If there is none, says why and sets the exit code. */
-function selectFound(
-  { letter, copies, unread }: KeySearch,
+interface Confirmed extends RedriveRequest {
+  /** About how many messages are left out because they could not be read for the question. */
+  readonly unasked?: number;
+}
+
+/** Returns the redrive that the person agreed to, if any. A file has a decision for each message already. */
+async function confirm(
+  request: RedriveRequest,
+  given: GivenAnswers | undefined,
   queueArgs: string,
-  signal: AbortSignal,
-): Selection | undefined {
-  if (letter === undefined) {
-    const notes = signal.aborted
-      ? ['Stopped. Nothing was changed.']
-      : [
-          'No matching message was found. Nothing was changed.',
-          keylessNote,
-          ...unreadNotes(queueArgs, unread),
-        ];
-    console.error(notes.map(visible).join('\n'));
-    process.exitCode = signal.aborted || unread.unseen > 0 ? exitCode.partly : exitCode.notFound;
-    return undefined;
+): Promise<Confirmed | undefined> {
+  if (given?.kind === 'file') return request;
+  if (given?.kind !== 'all') {
+    const confirmed = await confirmUncertain(request, queueArgs);
+    return confirmed && { ...request, confirmed };
   }
-  if (copies > 0) {
-    console.error(
-      `This leaves ${counted(copies, 'other message')} with the same key in the queue. Once the work is done, a redrive without an answer deletes such copies.`,
+  const asked = await confirmForAll(request, given.answers);
+  if (asked === undefined) return undefined;
+  const { ids, unseen } = asked;
+  return {
+    ...request,
+    selection: { ...request.selection, here: ids },
+    confirmed: ids,
+    unasked: ids.size < request.limit ? unseen : 0,
+  };
+}
+
+async function redriveAndReport(
+  request: Confirmed,
+  given: GivenAnswers | undefined,
+  options: RedriveOptions,
+  queueArgs: string,
+): Promise<void> {
+  const file = given?.kind === 'file' ? given.file : undefined;
+  const report = startReport({ ...request, isForOne: given?.kind === 'one', file }, queueArgs);
+  const end = await showingProgress(request, given, options, (advance) =>
+    redrive({ ...request, onOutcome: (outcome) => advance(...report.add(outcome)) }).catch((error) => {
+      if (report.isEmpty()) throw error;
+      return { ...nothingUnread, keyReused: 0, cameBack: [], error: toError(error).message };
+    }),
+  );
+  report.print(end, options);
+  if (end.error !== undefined) console.error(errorText(cutShortNote(end.error)));
+  if (request.unasked)
+    console.log(
+      `About ${request.unasked} more could not be read before you were asked. Run the command again for them.`,
     );
-  }
-  // The reason saves a search for abandoned messages. With `here`, no other message can claim the id.
-  return { reasons: [reasonOf(letter)], messages: [letter.messageId], here: new Set([letter.messageId]) };
+  process.exitCode = request.unasked ? exitCode.partly : report.exitCode(end);
+}
+
+async function showingProgress(
+  { sqs, queue, selection, limit }: RedriveRequest,
+  given: GivenAnswers | undefined,
+  options: RedriveOptions,
+  work: (advance: Advance) => Promise<ReportedEnd>,
+): Promise<ReportedEnd> {
+  // A bar would draw over the question about a step that is done.
+  if (given?.kind === 'one') return work(() => {});
+  const total = Math.min(selection.here?.size ?? totalOf(await countsOf(sqs, queue.url)), limit);
+  if (given === undefined || options.json || options.dryRun || process.stdout.isTTY)
+    return withProgress(`Redrive ${queue.name}`, total, options, work);
+  let status = 'Searching';
+  const advance: Advance = (done, text) => {
+    status = selection.here === undefined ? text : `${done} of ${total}: ${text}`;
+  };
+  return withStatusLine(
+    () => status,
+    () => work(advance),
+  );
 }
 
 const answerHelp = `
-To answer for a step, give --key or --message once. If several consumers have the key, add --scope.
-Without an answer, --scope does not select messages.`;
+--step-done and --step-again answer for one --key or --message, or after a question for all that your filters select.
+With an answer, --scope selects one consumer's messages.
+
+--answers takes JSON lines with the ids from dlq export:
+  ${exampleLine}
+  {"id":"…","step":"courier","done":false}`;
 
 const newEffectsWarning =
   '--new-effects: providers will not recognise earlier calls, so a charge that succeeded is made again. Use it only for messages that you checked with the provider.';

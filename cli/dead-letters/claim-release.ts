@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { leaseIsOver } from '../../lib/core/lease.ts';
 import type { ClaimRow } from '../../lib/core/words.ts';
+import { toError } from '../../lib/foreign-errors/thrown.ts';
 import { answerSteps, type StepAnswer } from '../../lib/steps/step-answers.ts';
 import type { ClaimStore } from '../../lib/store/port.ts';
 import { momentText } from '../terminal/output.ts';
@@ -10,6 +11,13 @@ import { answerFlags, openSteps } from './steps.ts';
 export type Next = 'run' | 'park';
 
 const limit = { timeoutMillis: 10_000 };
+
+/** A release that was cut short after it had changed the claim. */
+export class PartlyReleasedError extends Error {
+  constructor(soFar: string, cause: unknown) {
+    super(`${soFar}: ${toError(cause).message}`, { cause });
+  }
+}
 
 /**
  * Why a claim must not be released, if so. A completed one never is: its work would be done again.
@@ -45,12 +53,18 @@ export async function release(
   if (refusal !== undefined) throw new Error(refusal);
   const change = next === 'park' ? store.letGo : store.reopen;
   const answered = answers.length > 0 ? await answerSteps(store, row, answers, limit) : row;
-  const landing = await change(answered, randomUUID(), limit);
+  const landing = await change(answered, randomUUID(), limit).catch((cause) => {
+    throw answered === row
+      ? cause
+      : new PartlyReleasedError('your answers are stored, but the release failed', cause);
+  });
   if (landing.status === 'refused') {
     const changed = answered === row ? 'nothing was changed' : 'your answers were stored before that';
     throw new Error(`the claim changed hands meanwhile; ${changed}`);
   }
-  return store.read(row.claim, limit);
+  return store.read(row.claim, limit).catch((cause) => {
+    throw new PartlyReleasedError('the claim is released, but could not be read afterwards', cause);
+  });
 }
 
 /** What happens after a release. */

@@ -120,20 +120,26 @@ export interface Selection {
   readonly groups?: readonly string[] | undefined;
   /** Ids of the message here, of the message when it was first sent, or of its parking. */
   readonly messages?: readonly string[] | undefined;
+  /** Texts that the body contains, exactly as they are written there. */
+  readonly contains?: readonly string[] | undefined;
+  /** Leaves out the messages that name another consumer. */
+  readonly scope?: string | undefined;
   /** Message ids here, and nothing else that a message says of itself. */
   readonly here?: ReadonlySet<string>;
 }
 
 export function isSelected(
   letter: DeadLetter,
-  { reasons, keys, groups, messages, here }: Selection,
+  { reasons, keys, groups, messages, contains, scope, here }: Selection,
 ): boolean {
   return (
     here?.has(letter.messageId) !== false &&
     fits(reasons, reasonOf(letter)) &&
     fits(keys, letter.once?.key) &&
     fits(groups, letter.groupId) &&
-    fits(messages, ...idsOf(letter))
+    fits(messages, ...idsOf(letter)) &&
+    (scope === undefined || scope === (letter.once?.scope ?? scope)) &&
+    contains?.some((text) => letter.body.includes(text)) !== false
   );
 }
 

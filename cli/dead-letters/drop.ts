@@ -25,6 +25,8 @@ export interface DropEnd {
   /** Messages that were meant and not tried, because they could not be read or the command was stopped. */
   readonly left: number;
   readonly isStopped: boolean;
+  /** Why the messages that stay could not be made visible again. */
+  readonly error: string | undefined;
 }
 
 /** Deletes the selected messages, until the signal is aborted. */
@@ -52,9 +54,14 @@ export async function drop(options: DropOptions): Promise<DropEnd> {
     const isFull = found.length >= limit;
     const untried = signal.aborted ? found.length - dropped.size - failures.size : 0;
     const left = untried + (isFull ? 0 : unread.unseen);
-    return { found, dropped, failures, unread, isFull, left, isStopped: signal.aborted };
-  } finally {
+    const error = await pass.end().then(
+      () => undefined,
+      (thrown) => toError(thrown).message,
+    );
+    return { found, dropped, failures, unread, isFull, left, isStopped: signal.aborted, error };
+  } catch (error) {
     await pass.end();
+    throw error;
   }
 }
 

@@ -1,7 +1,7 @@
 import type { SQSClient } from '@aws-sdk/client-sqs';
 import { type ClaimName, type ClaimNow, claimNameOf, type ReadClaim, readOrUnknown } from './claims.ts';
 import { type DeadLetter, isSelected, type Selection } from './dead-letter.ts';
-import { type Pass, startPass } from './pass.ts';
+import { type Pass, receivesThatFit, startPass } from './pass.ts';
 import type { DeadLetterQueue } from './queue.ts';
 
 export interface LookOptions {
@@ -38,7 +38,10 @@ const mostAhead = 30;
 /** Looks through a dead-letter queue and takes nothing away. */
 export async function look(options: LookOptions): Promise<Look>;
 /** The same, keeping of each message only what `keep` makes of it: bodies may have a megabyte each. */
-export async function look<Kept>(options: LookOptions, keep: (seen: Seen) => Kept): Promise<Look<Kept>>;
+export async function look<Kept>(
+  options: LookOptions,
+  keep: (seen: Seen) => Kept | Promise<Kept>,
+): Promise<Look<Kept>>;
 export async function look(
   options: LookOptions,
   keep: (seen: Seen) => unknown = (seen) => seen,
@@ -57,12 +60,18 @@ export async function look(
       if (letters.length === 0) break;
       const selected = letters.filter((letter) => isSelected(letter, selection)).slice(0, left);
       left -= selected.length;
-      kept.push(Promise.all(selected.map(seenOf(options))).then((seen) => seen.map(keep)));
+      const batch = Promise.all(selected.map(seenOf(options))).then((seen) => Promise.all(seen.map(keep)));
+      batch.catch(() => {
+        // It is thrown where the batch is awaited.
+        left = 0;
+      });
+      kept.push(batch);
       // Claims are read while messages are received, but not so late that bodies pile up meanwhile.
-      await kept.at(-mostAhead);
+      await kept.at(-Math.min(mostAhead, receivesThatFit(selected)));
     }
     return { found: (await Promise.all(kept)).flat(), pass };
   } catch (error) {
+    await Promise.allSettled(kept);
     await pass.end().catch(() => {
       // The first error says what is wrong; the messages come back by themselves.
     });

@@ -23,6 +23,11 @@ export function safeRedrive(queueArgs: string, reasons: readonly string[]): stri
 export const keylessNote =
   'Messages that SQS moved itself, and those with the reason unparseable, no-key or key-reused, usually cannot be found by key.';
 
+/** For a command that an error ended after it had done something. */
+export function cutShortNote(error: string): string {
+  return `The command was cut short: ${error}\nFix that and run it again. Messages that it was reading stay hidden for half a minute, or up to five minutes after a long run.`;
+}
+
 /** Says which messages a command could not read, and what helps. */
 export function unreadNotes(queueArgs: string, unread: Unread): readonly string[] {
   const { unseen, blockedGroups, onlyCounted, isTooMany } = unread;

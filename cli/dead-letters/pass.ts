@@ -58,8 +58,18 @@ const shareOfReceiver = 30;
 const mostEmptyReceives = 2;
 const mostStaleReceives = 50;
 
+/** Of bodies that wait for their turn. One receive can bring ten megabytes. */
+const mostCharacters = 8_000_000;
+
+/** How many receives like this one may be in memory at a time. */
+export function receivesThatFit(letters: readonly DeadLetter[]): number {
+  const characters = letters.reduce((sum, { body }) => sum + body.length, 0);
+  return Math.max(1, Math.floor(mostCharacters / characters));
+}
+
 export async function startPass(sqs: SQSClient, queue: DeadLetterQueue, options: PassOptions): Promise<Pass> {
-  const { holdSeconds, receivers = 1, patienceMillis = 0, signal } = options;
+  const { holdSeconds, patienceMillis = 0, signal } = options;
+  let { receivers = 1 } = options;
   const [beganAtMillis, countsBefore] = await Promise.all([
     endOfThisSecond(sqs, queue.url),
     countsOf(sqs, queue.url),
@@ -89,6 +99,7 @@ export async function startPass(sqs: SQSClient, queue: DeadLetterQueue, options:
   async function receive(): Promise<void> {
     const removedBefore = removed.size;
     const letters = (await receiveTen()).map((message) => readDeadLetter(message, Date.now()));
+    receivers = Math.min(receivers, receivesThatFit(letters));
     const fresh: DeadLetter[] = [];
     for (const letter of letters) {
       const isKnown = held.has(letter.messageId) || removed.has(letter.messageId);

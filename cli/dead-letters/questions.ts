@@ -20,12 +20,12 @@ export async function confirmReading(
   { name, account, movesTo, maxReceiveCount }: DeadLetterQueue,
   options: { readonly json?: true },
   commandFor: (queue: string) => string,
+  say: (text: string) => void = options.json ? console.error : console.log,
 ): Promise<boolean> {
   if (movesTo === undefined) return true;
   const amount = await queueUrlOf(sqs, movesTo, account)
     .then(async (url) => ` (about ${counted(totalOf(await countsOf(sqs, url)), 'message')})`)
     .catch(() => '');
-  const say = options.json ? console.error : console.log;
   say(visible(`The dead letters of ${name} are in ${movesTo}${amount}: ${commandFor(movesTo)}`));
   say(
     `${name} has a redrive policy, and listing counts as receiving: SQS moves a message on after ${maxReceiveCount} receives.`,

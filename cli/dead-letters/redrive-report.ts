@@ -1,6 +1,7 @@
 import { exitCode } from '../terminal/exit-code.ts';
 import { counted, jsonText, rowsTable, visible } from '../terminal/output.ts';
-import { answerNotes, answersJson } from './answer-report.ts';
+import { type AnswersFile, unmatchedLines, unmatchedNotes } from './answers/file.ts';
+import { answerNotes, answersJson, cautionsOf, notesForMany, notesForOne } from './answers/report.ts';
 import { claimNameOf } from './claims.ts';
 import { type DeadLetter, firstMessageIdOf, mayHaveRun, reasonOf, selectsAll } from './dead-letter.ts';
 import { type DeadLetterView, errorOf, viewOf } from './dead-letter-view.ts';
@@ -15,17 +16,31 @@ interface Line extends DeadLetterView {
   readonly failure: string | undefined;
 }
 
+/** How a redrive ended. */
+export interface ReportedEnd extends RedriveEnd {
+  /** The error that cut it short. */
+  readonly error?: string;
+}
+
+interface ReportOptions extends Omit<RedriveOptions, 'onOutcome'> {
+  /** Whether the answers are for a single message. */
+  readonly isForOne: boolean;
+  readonly file: AnswersFile | undefined;
+}
+
 /** Collects what a redrive does, and tells it at the end. */
-export function startReport(options: Omit<RedriveOptions, 'onOutcome'>, queueArgs: string) {
-  const { queue, scope, selection, dryRun, confirmed, limit = Number.POSITIVE_INFINITY } = options;
+export function startReport(options: ReportOptions, queueArgs: string) {
+  const { queue, scope, selection, dryRun, confirmed, file, limit = Number.POSITIVE_INFINITY } = options;
   const lines: Line[] = [];
   const tally: Tally = { redriven: 0, dropped: 0, failed: 0 };
   const uncertain: Line[] = [];
-  const answers = options.steps?.answers ?? [];
-  /** The message that took the answers. */
-  let answered: DeadLetter | undefined;
+  const notesOnAnswers: string[] = [];
+  const unmatched = () => (file === undefined ? [] : unmatchedLines(file, lines));
+  /** The single message that took the answers. */
+  let answered: Redriven | undefined;
   let hasUncheckedSteps = false;
   return {
+    isEmpty: () => lines.length === 0,
     /** Returns the progress so far. */
     add(outcome: Redriven): [done: number, text: string] {
       const line = lineOf(outcome, scope);
@@ -33,13 +48,15 @@ export function startReport(options: Omit<RedriveOptions, 'onOutcome'>, queueArg
       lines.push(line);
       tally[kind] += 1;
       if (kind === 'redriven' && mayHaveRun(outcome.letter)) uncertain.push(line);
-      if (kind === 'redriven' && answers.length > 0) answered = outcome.letter;
+      if (outcome.answers?.length) {
+        if (options.isForOne) answered = outcome;
+        else notesOnAnswers.push(...answerNotes(outcome.answers, dryRun), ...cautionsOf(outcome));
+      }
       hasUncheckedSteps ||=
         kind === 'redriven' && line.reason === 'step-unknown' && outcome.claim.status === 'unknown';
       return [lines.length, summaryOf(tally)];
     },
-    print(end: RedriveEnd, { json, body }: { readonly json?: true; readonly body?: true }): void {
-      const shownBody = body && answered?.body;
+    print(end: ReportedEnd, { json, body }: { readonly json?: true; readonly body?: true }): void {
       if (uncertain.length > 0 && confirmed === undefined) console.error(uncertainWarning(uncertain));
       if (hasUncheckedSteps) console.error(uncheckedStepsWarning);
       if (json) {
@@ -54,7 +71,9 @@ export function startReport(options: Omit<RedriveOptions, 'onOutcome'>, queueArg
             keyReused,
             cameBack,
             messages: lines,
-            ...(answered && answersJson(answers, shownBody)),
+            ...(answered && answersJson(answered.answers ?? [], body && answered.letter.body)),
+            unmatchedLines: file && unmatched(),
+            error: end.error,
           }),
         );
         return;
@@ -67,18 +86,21 @@ export function startReport(options: Omit<RedriveOptions, 'onOutcome'>, queueArg
       const nothing = `Nothing to redrive in ${queue.name}${end.unseen > 0 ? ' among the messages that were read' : ''}.`;
       const isCutShort = lines.length >= limit || options.signal?.aborted;
       const notes = [
-        ...(answered ? answerNotes(answers, dryRun, shownBody) : []),
+        ...(answered ? notesForOne(answered, dryRun, body === true) : notesForMany(notesOnAnswers)),
         lines.length === 0 ? nothing : summary,
         ...notesOf(queue.name, queueArgs, tally, end, dryRun),
         ...(isCutShort && end.unseen > 0
           ? [`The queue holds about ${end.unseen} more. Run the command again.`]
           : unreadNotes(queueArgs, end)),
+        ...(file ? unmatchedNotes(file, unmatched(), isCutShort || end.error !== undefined) : []),
       ];
       console.log(notes.map(visible).join('\n'));
     },
-    exitCode({ cameBack, unseen, keyReused }: RedriveEnd): number {
+    exitCode({ cameBack, unseen, keyReused, error }: ReportedEnd): number {
+      if (error !== undefined) return exitCode.partly;
       const isIncomplete = (unseen > 0 || options.signal?.aborted) && lines.length < limit;
       if (tally.failed > 0 || cameBack.length > 0 || isIncomplete) return exitCode.partly;
+      if (unmatched().length > 0 && lines.length > 0 && lines.length < limit) return exitCode.partly;
       return lines.length === 0 && keyReused === 0 && !selectsAll(selection)
         ? exitCode.notFound
         : exitCode.done;
@@ -87,7 +109,7 @@ export function startReport(options: Omit<RedriveOptions, 'onOutcome'>, queueArg
 }
 
 const uncheckedStepsWarning =
-  'Messages with the reason step-unknown come back until you answer for their step: give --table, and --key or --message with --step-done or --step-again.';
+  'Messages with the reason step-unknown come back until you answer for their step: give --table, and --step-done, --step-again or --answers.';
 
 function lineOf({ letter, claim, plan, status, error }: Redriven, scope: string | undefined): Line {
   const view = viewOf(letter, claimNameOf(letter, scope), claim, Date.now());

@@ -1,7 +1,7 @@
 import { leaseIsOver, rowIsExpired } from '../../lib/core/lease.ts';
 import { readSteps, type StepRecord } from '../../lib/core/steps.ts';
 import type { ClaimRow } from '../../lib/core/words.ts';
-import { findRoundedIntegers } from '../../lib/message/large-integers.ts';
+import { checkNamedWork } from '../../lib/steps/skippable-work.ts';
 import { applyAnswers, needsAnswer, type StepAnswer } from '../../lib/steps/step-answers.ts';
 import { shellWord } from '../terminal/output.ts';
 import type { ClaimNow } from './claims.ts';
@@ -59,6 +59,15 @@ export function answerFlags(steps: readonly StepRecord[]): string {
     .join(', and ');
 }
 
+/** @throws Error for a name that no step can have. It is not quoted: it may hold a result by mistake. */
+export function checkStepName(name: string): void {
+  try {
+    checkNamedWork('step', name, () => {});
+  } catch {
+    throw new Error("a step's name has 1 to 128 characters, and no control characters");
+  }
+}
+
 /**
  * The answer that a step was done, or undefined if `text` is neither JSON nor the word `undefined`.
  *
@@ -66,12 +75,23 @@ export function answerFlags(steps: readonly StepRecord[]): string {
  */
 export function doneAnswer(name: string, text: string): StepAnswer | undefined {
   let result: unknown;
+  let hasLostDigits = false;
   try {
-    result = text.trim() === 'undefined' ? undefined : JSON.parse(text);
+    result =
+      text.trim() === 'undefined'
+        ? undefined
+        : JSON.parse(text, (_, value: unknown, { source = '' } = {}) => {
+            // Spreadsheets write a long number as 9.40011E+21.
+            hasLostDigits ||=
+              typeof value === 'number' &&
+              Math.abs(value) > Number.MAX_SAFE_INTEGER &&
+              String(value) !== source;
+            return value;
+          });
   } catch {
     return undefined;
   }
-  if (findRoundedIntegers(text, result).length > 0) {
+  if (hasLostDigits) {
     throw new Error(
       'a result has an integer that is too long for JavaScript and would be rounded; put it in double quotes',
     );
@@ -110,7 +130,9 @@ function rowToAnswer(letter: DeadLetter, claim: ClaimNow, nowMillis: number): Cl
   }
   if (!isOfLastRun(letter, row)) {
     const next = row.status === 'parked' ? `for --message ${row.parkId}, or ` : '';
-    throw new Error(`its claim was last used by another message; give the answer ${next}to claims release`);
+    throw new Error(
+      `its claim was last used by another message, so your answer may be about an earlier call; ask the provider about the latest call, then answer ${next}with claims release`,
+    );
   }
   return row;
 }
@@ -120,25 +142,26 @@ function rowToAnswer(letter: DeadLetter, claim: ClaimNow, nowMillis: number): Cl
  *
  *   parked: P1 ── "run it again", sent, not deleted ── end unknown again, parked: P2 ── the same command: refused
  */
-export function isOfLastRun({ messageId, once }: DeadLetter, row: ClaimRow): boolean {
+export function isOfLastRun({ messageId, once, arrivedAtMillis }: DeadLetter, row: ClaimRow): boolean {
   if (row.messageId === messageId) return true;
   if (row.status === 'parked') return once?.parkId === row.parkId;
-  // `claims release` was here, and nothing has run since.
-  return row.attempts === 0 && once?.firstClaimedAt === row.firstClaimedAt;
+  // `claims release` was here, and nothing has run since. The attempts cannot tell that: some runs are not counted.
+  const hasRunSince = (row.claimedAt ?? 0) > (once?.parkedAt ?? arrivedAtMillis);
+  return row.attempts === 0 && !hasRunSince && once?.firstClaimedAt === row.firstClaimedAt;
 }
 
 /**
- * A key and a first message id stay the same from run to run. A repeated command that selects by one of them would
+ * A key, a reason and a first message id stay the same from run to run. A repeated command that selects by one of them would
  * answer for a call that nobody has checked:
  *
  *   end unknown ── --key A-17 --step-again ── end unknown again ── the same command: refused
  */
 export function refuseRepeat({ messageId }: DeadLetter, row: ClaimRow, answers: readonly StepAnswer[]): void {
-  const runsAgain = openSteps(row, Date.now()).some((step) =>
+  const runsAgain = readSteps(row).some((step) =>
     answers.some(({ name, status }) => name === step.name && status === 'again'),
   );
   if (row.redrive === undefined || !runsAgain) return;
   throw new Error(
-    `this key was redriven before, so your answer may be about an earlier call; ask the provider about the latest call, then select the message with --message ${messageId} instead. Nothing was changed`,
+    `this key was redriven before, so your answer may be about an earlier call; ask the provider about the latest call, then select the message with --message ${messageId} or in a file of answers. Nothing was changed`,
   );
 }

@@ -4,6 +4,7 @@ import { SendMessageCommand, type SQSClient } from '@aws-sdk/client-sqs';
 import { isFifoArn } from '../../lib/message/record.ts';
 import type { LocalAws } from '../../testing/aws/local-aws.ts';
 import type { QueuePair } from '../../testing/aws/queues.ts';
+import type { LocalMessage } from '../dead-letters/export-line.ts';
 import { errorText } from '../terminal/output.ts';
 import { decodeText } from '../terminal/text-file.ts';
 
@@ -23,16 +24,28 @@ export function placeOf(aws: LocalAws, { queueUrl, queueArn }: QueuePair, group:
   return { sqs: aws.sqs(), queueUrl, fifo, group };
 }
 
-export async function sendLine({ sqs, queueUrl, fifo, group }: Place, line: string): Promise<void> {
+/** Sends a body, or a dead letter with its attributes. That keeps its group, unless --group names a field. */
+export async function sendLine(
+  { sqs, queueUrl, fifo, group }: Place,
+  line: string | LocalMessage,
+): Promise<void> {
+  const { body, attributes, groupId }: LocalMessage = typeof line === 'string' ? { body: line } : line;
+  const MessageGroupId = group === undefined ? (groupId ?? oneGroup) : groupOf(body, group);
   // A line sent twice is meant twice, but a FIFO queue would drop the second.
-  const order = fifo ? { MessageGroupId: groupOf(line, group), MessageDeduplicationId: randomUUID() } : {};
-  await sqs.send(new SendMessageCommand({ QueueUrl: queueUrl, MessageBody: line, ...order }));
+  const order = fifo ? { MessageGroupId, MessageDeduplicationId: randomUUID() } : {};
+  await sqs.send(
+    new SendMessageCommand({
+      QueueUrl: queueUrl,
+      MessageBody: body,
+      MessageAttributes: attributes,
+      ...order,
+    }),
+  );
 }
 
 const oneGroup = 'local';
 
-function groupOf(line: string, field: string | undefined): string {
-  if (field === undefined) return oneGroup;
+function groupOf(line: string, field: string): string {
   try {
     const value: unknown = (JSON.parse(line) as Record<string, unknown> | null)?.[field];
     return value === undefined || value === null || value === '' ? oneGroup : String(value);

@@ -7,7 +7,8 @@ import { encodeResult } from './step-result.ts';
 /** What a person found out about a step: its work was done and has this result, or it has to run again. */
 export type StepAnswer =
   | { readonly name: string; readonly status: 'done'; readonly result: unknown }
-  | { readonly name: string; readonly status: 'again' };
+  /** `evenIfDone`: the person has confirmed that a record of the step as done is wrong. */
+  | { readonly name: string; readonly status: 'again'; readonly evenIfDone?: true };
 
 /** Whether the message cannot go on without an answer: the step's end is unknown, or its result was not stored. */
 export function needsAnswer({ status, notKept }: StepRecord): boolean {
@@ -16,7 +17,7 @@ export function needsAnswer({ status, notKept }: StepRecord): boolean {
 
 /**
  * The steps of a row after the answers. An answer that the row has already changes nothing, so a command that was
- * interrupted can be repeated.
+ * interrupted can be repeated. A step that the row lacks can be answered too, because a plain step records no start.
  *
  * @throws Error for an answer that does not fit the row
  */
@@ -26,7 +27,9 @@ export function applyAnswers(
   nowMillis: number,
 ): readonly StepRecord[] {
   let steps = readSteps(row);
-  const waiting = steps.filter(needsAnswer).map(({ name }) => shown(name));
+  const unanswered = steps
+    .filter((step) => needsAnswer(step) && !answers.some(({ name }) => name === step.name))
+    .map(({ name }) => shown(name));
   for (const answer of answers) {
     const { name } = answer;
     const refusal = (why: string): Error => new Error(`step ${shown(name)} ${why}. Nothing was changed`);
@@ -34,28 +37,23 @@ export function applyAnswers(
       throw refusal('has two answers; give one');
     const step = steps.find((one) => one.name === name);
     const others = steps.filter((one) => one !== step);
-    if (step === undefined) {
-      if (answer.status === 'again' && waiting.length === 0) continue;
-      throw refusal(`is not in the claim; steps that need an answer: ${waiting.join(', ') || 'none'}`);
-    }
+    // Most likely the name is mistyped.
+    if (step === undefined && unanswered.length > 0)
+      throw refusal(`is not in the claim; steps that need an answer: ${unanswered.join(', ')}`);
     if (answer.status === 'again') {
-      if (step.status === 'done') throw refusal('is done, and a step that is done never runs again');
+      if (step?.status === 'done' && !answer.evenIfDone)
+        throw refusal('is done, and never runs again unless you confirm that for this message alone');
       steps = others;
       continue;
     }
     const encoded = encodeResult(answer.result, others);
     if ('notKept' in encoded) throw refusal(`cannot have this result: ${encoded.notKept}`);
-    if (!needsAnswer(step)) {
+    if (step !== undefined && !needsAnswer(step)) {
       if (encoded.result === step.result) continue;
       if (!step.isAnswer) throw refusal('is already done, with another result');
     }
-    steps = steps.with(steps.indexOf(step), {
-      name,
-      status: 'done',
-      ...encoded,
-      at: nowMillis,
-      isAnswer: true,
-    });
+    const done: StepRecord = { name, status: 'done', ...encoded, at: nowMillis, isAnswer: true };
+    steps = step === undefined ? [...steps, done] : steps.with(steps.indexOf(step), done);
   }
   return steps;
 }
@@ -73,7 +71,7 @@ export async function answerSteps(
   limit: CallLimit,
 ): Promise<ClaimRow> {
   const records = applyAnswers(row, answers, store.ambient.wallMillis());
-  const steps = nextStepAttributes(row, records, row.stepsFingerprint);
+  const steps = nextStepAttributes(row, records, row.stepsFingerprint ?? row.fingerprint);
   if (steps.steps === (row.steps ?? '[]')) return row;
   if (store.replaceSteps === undefined) throw new Error('this store has no method replaceSteps');
   const owner = store.ambient.randomId();

@@ -98,7 +98,7 @@ export function openWorkshop(options: WorkshopOptions): Workshop {
       ratePerSecond: start.ratePerSecond,
       effects: start.newEffects ? Date.now() : undefined,
       correctedBody: action === 'correct' ? start.body : undefined,
-      steps: store && { store, answers },
+      steps: store && { store, answersFor: () => answers },
       onOutcome: tally,
     });
   }

@@ -1,10 +1,10 @@
-import type { StepAnswer } from '../../lib/steps/step-answers.ts';
-import { shellWord, visible } from '../terminal/output.ts';
-import type { ReadClaim } from './claims.ts';
-import type { DeadLetter } from './dead-letter.ts';
-import { type LookOptions, look } from './look.ts';
-import { isOfLastRun, refuseRepeat } from './steps.ts';
-import type { Unread } from './unread.ts';
+import type { StepAnswer } from '../../../lib/steps/step-answers.ts';
+import { shellWord, visible } from '../../terminal/output.ts';
+import type { ReadClaim } from '../claims.ts';
+import type { DeadLetter } from '../dead-letter.ts';
+import { type LookOptions, look } from '../look.ts';
+import { isOfLastRun, refuseRepeat } from '../steps.ts';
+import type { Unread } from '../unread.ts';
 
 export interface KeySearch {
   /** The message that takes the answers. Undefined if none has the key, or the search was stopped. */
