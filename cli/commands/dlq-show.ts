@@ -7,7 +7,7 @@ import { unreadNotes } from '../dead-letters/next-steps.ts';
 import { confirmReading } from '../dead-letters/questions.ts';
 import { findQueue } from '../dead-letters/queue.ts';
 import { markOf } from '../dead-letters/redriven-message.ts';
-import { answerFlags, openSteps, stepResults } from '../dead-letters/steps.ts';
+import { answerFlags, openSteps, stepResults, stepsForPerson } from '../dead-letters/steps.ts';
 import { exitCode } from '../terminal/exit-code.ts';
 import { factsTable, jsonText, shellWord, visible } from '../terminal/output.ts';
 import { interrupted } from '../terminal/prompts.ts';
@@ -73,10 +73,13 @@ function storyText(queueArgs: string, { letter, claim }: Seen, options: ShowOpti
   const results = options.body && stepResults(claim);
   if (results !== undefined) parts.push(`Results of its steps:\n${factsTable(results)}`);
   const open = openSteps(claim.row, nowMillis);
+  const waiting = stepsForPerson(open);
   if (open.length > 0) {
-    parts.push(
-      `A step needs your answer. Ask its provider, then add ${visible(answerFlags(open))} to:\nnpx sqs-once dlq redrive ${queueArgs} --message ${letter.messageId}`,
-    );
+    const advice =
+      waiting.length > 0
+        ? `A step needs your answer. Ask its provider, then add ${answerFlags(waiting)} to:`
+        : `After a redrive, the step's reconcile asks its provider again. To answer yourself, add ${answerFlags(open)} to:`;
+    parts.push(`${visible(advice)}\nnpx sqs-once dlq redrive ${queueArgs} --message ${letter.messageId}`);
   }
   return parts.join('\n\n');
 }

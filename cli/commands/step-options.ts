@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import type { StepAnswer } from '../../lib/steps/step-answers.ts';
-import { doneAnswer } from '../dead-letters/steps.ts';
+import { checkStepName, doneAnswer } from '../dead-letters/steps.ts';
 import { gathered } from './dlq-options.ts';
 
 /** Options that answer for steps whose end is unknown. */
@@ -21,10 +21,15 @@ export function withStepAnswers(command: Command): Command {
 
 /** @throws Error for a result that is not JSON. Commander's own error would print the result. */
 export function answersOf({ stepDone = [], stepAgain = [] }: StepOptions): readonly StepAnswer[] {
-  return [...stepDone.map(parseDone), ...stepAgain.map((name) => ({ name, status: 'again' }) as const)];
+  const answers = [
+    ...stepDone.map(parseDone),
+    ...stepAgain.map((name) => ({ name, status: 'again' }) as const),
+  ];
+  for (const { name } of answers) checkStepName(name);
+  return answers;
 }
 
-/** Both the name and the result may contain `=`. */
+/** Both the name and the result may contain `=`. Only one split fits: in JSON it is inside a string, whose rest is no JSON. */
 function parseDone(text: string): StepAnswer {
   for (const { index } of text.matchAll(/(?<=.)=/g)) {
     const answer = doneAnswer(text.slice(0, index), text.slice(index + 1));

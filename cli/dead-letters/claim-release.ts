@@ -5,7 +5,7 @@ import { toError } from '../../lib/foreign-errors/thrown.ts';
 import { answerSteps, type StepAnswer } from '../../lib/steps/step-answers.ts';
 import type { ClaimStore } from '../../lib/store/port.ts';
 import { momentText } from '../terminal/output.ts';
-import { answerFlags, openSteps } from './steps.ts';
+import { answerFlags, openSteps, stepsForPerson } from './steps.ts';
 
 /** What a released claim's next delivery does: it runs, or is parked so that its FIFO group continues. */
 export type Next = 'run' | 'park';
@@ -70,7 +70,7 @@ export async function release(
 /** What happens after a release. */
 export function releaseConsequence(before: ClaimRow, after: ClaimRow | undefined, next: Next): string {
   if (next === 'park') return 'Released. The next delivery is parked and does not run.';
-  const open = after === undefined ? [] : openSteps(after, Date.now());
+  const open = after === undefined ? [] : stepsForPerson(openSteps(after, Date.now()));
   if (open.length > 0) {
     return `Released, but a step still needs your answer. Ask its provider, then release again with ${answerFlags(open)}`;
   }

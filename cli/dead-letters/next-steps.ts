@@ -10,10 +10,13 @@ export function needsCheck(reason: string): boolean {
   return reasonsToCheck.includes(reason);
 }
 
+/** `limit-exceeded` may wait for the result of a step, which only its claim tells. */
+const mayBeRefused = ['key-reused', 'limit-exceeded'];
+
 /** The command that redrives those of these reasons that need no decision, if there are any. */
 export function safeRedrive(queueArgs: string, reasons: readonly string[]): string | undefined {
   const safe = knownReasons.filter(
-    (reason) => reasons.includes(reason) && !needsCheck(reason) && reason !== 'key-reused',
+    (reason) => reasons.includes(reason) && !needsCheck(reason) && !mayBeRefused.includes(reason),
   );
   if (safe.length === 0) return undefined;
   return `npx sqs-once dlq redrive ${queueArgs} ${safe.map((reason) => `--reason ${reason}`).join(' ')}`;

@@ -1,5 +1,5 @@
 import { leaseIsOver, rowIsExpired } from '../../lib/core/lease.ts';
-import { readSteps, type StepRecord } from '../../lib/core/steps.ts';
+import { isReconcilable, readSteps, type StepRecord } from '../../lib/core/steps.ts';
 import type { ClaimRow } from '../../lib/core/words.ts';
 import { checkNamedWork } from '../../lib/steps/skippable-work.ts';
 import { applyAnswers, needsAnswer, type StepAnswer } from '../../lib/steps/step-answers.ts';
@@ -39,10 +39,15 @@ export function stepResults(claim: ClaimNow): Readonly<Record<string, string>> |
   return results.length === 0 ? undefined : Object.fromEntries(results);
 }
 
-/** The steps for which a person has to answer before the message can continue. */
+/** The steps whose end or result is missing. */
 export function openSteps(row: ClaimRow, nowMillis: number): readonly StepRecord[] {
   if (isRunning(row, nowMillis) || rowIsExpired(row.expiresAt, nowMillis)) return [];
   return readSteps(row).filter(needsAnswer);
+}
+
+/** Those that a person has to answer for. For the others, the step's `reconcile` asks the provider after a redrive. */
+export function stepsForPerson(open: readonly StepRecord[]): readonly StepRecord[] {
+  return open.filter((step) => !isReconcilable(step));
 }
 
 function isRunning({ status, leaseEndsAt }: ClaimRow, nowMillis: number): boolean {
@@ -110,9 +115,10 @@ export function checkAnswers(letter: DeadLetter, claim: ClaimNow, answers: reado
   if (answers.length > 0) {
     open = applyAnswers(rowToAnswer(letter, claim, nowMillis), answers, nowMillis).filter(needsAnswer);
   }
-  if (open.length > 0) {
+  const waiting = stepsForPerson(open);
+  if (waiting.length > 0) {
     throw new Error(
-      `a step needs your answer; ask its provider, then give --key KEY or --message ID with ${answerFlags(open)}`,
+      `a step needs your answer; ask its provider, then give --key KEY or --message ID with ${answerFlags(waiting)}`,
     );
   }
 }

@@ -170,6 +170,16 @@ test('claims release asks for the answer, and takes it', async () => {
   expect(effects).toEqual(['save', 'courier', 'mail T1']);
 });
 
+test('claims release undoes a step that is done only with --yes', async () => {
+  const { claims } = await parkedOrder();
+  const args = ['release', '--step-again', 'save'];
+  expect(await claims(...args)).toMatchObject({ code: 1, err: expect.stringContaining('give --yes') });
+  expect(await claims(...args, '--yes')).toMatchObject({
+    code: 0,
+    out: expect.not.stringContaining('step save'),
+  });
+});
+
 test('a request gets 503 until claims release has the answer', async () => {
   const { work, effects } = shipping();
   const receiver = receiveOnce(
@@ -213,6 +223,7 @@ test('an answer counts only for the run that parked this message, and must be co
     ]);
   const steps = JSON.stringify(['courier', 'label'].map((name) => ({ name, status: 'started', at: 1 })));
   expect(answer({ status: 'released', attempts: 0 })).not.toThrow();
+  expect(answer({ status: 'released', attempts: 0, claimedAt: Date.now() + 1 })).toThrow('an earlier call');
   expect(answer({ parkId: 'later' })).toThrow('--message later');
   expect(answer({ status: 'leased', leaseEndsAt: 1 })).toThrow('another message');
   expect(answer({ status: 'leased', leaseEndsAt: Date.now() + 60_000 })).toThrow('a worker is handling');
@@ -222,6 +233,7 @@ test('an answer counts only for the run that parked this message, and must be co
 
 test.each([
   ['a="x=1"', 'a', 'x=1'],
+  ['pay:YQ==="Yg=="', 'pay:YQ==', 'Yg=='],
   ['item=7=null', 'item=7', null],
   ['a="9400111899223197428490"', 'a', '9400111899223197428490'],
   ['mail=undefined', 'mail', undefined],

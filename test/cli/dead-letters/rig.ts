@@ -75,7 +75,7 @@ export interface RoadOptions {
   readonly sqs?: Pick<SQSClient, 'send'>;
   readonly fifoPoison?: 'continue' | 'hold';
   /** What the handler does before it completes. */
-  readonly work?: (attempt: Attempt) => Promise<void>;
+  readonly work?: (attempt: Attempt, id: string) => Promise<void>;
   /** Reads a body. @default JSON */
   readonly parse?: (text: string) => { readonly id: string };
   /** After how many receives SQS moves a message away itself. */
@@ -102,7 +102,7 @@ export async function openRoad(aws: LocalAws, tableName: string, options: RoadOp
   const handler: MessageHandler<{ readonly id: string }> = async ({ body, record }, attempt) => {
     const error = trouble.get(body.id);
     if (error !== undefined) throw error;
-    await options.work?.(attempt);
+    await options.work?.(attempt, body.id);
     completed.push(body.id);
     records.push(record);
   };

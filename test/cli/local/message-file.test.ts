@@ -40,6 +40,15 @@ test('a pretty-printed object is one message', () => {
   expect(read('{\n  "a": [1, 2],\n  "b": "c, d"\n}')).toEqual(['{"a":[1,2],"b":"c, d"}']);
 });
 
+test('objects as jq prints them are a message each', () => {
+  expect(read('{\n  "a": {\n  }\n}\n{\n  "b": 2\n}\n')).toEqual(['{"a":{}}', '{"b":2}']);
+});
+
+test('a body that only resembles an export is sent as it is', () => {
+  const body = '{"id":"1","key":"k","reason":"r","body":"b","attributes":{}}';
+  expect(read(body)).toEqual([body]);
+});
+
 test('an array on one line is one message, with a notice', () => {
   expect(read('[1,2]\n')).toEqual(['[1,2]']);
   expect(console.error).toHaveBeenCalledWith(expect.stringContaining('its array is one message'));
@@ -52,6 +61,11 @@ test.each([
   [/syntax error in line 2/, '[\n"hush",\n'],
   [/syntax error in line 3/, '[\n"hush"\n"hush"\n]'],
   [/message 2 of \S+ has the character U\+FFFE/, '[\n1,"hush\uffff"]'],
+  [/syntax error in line 5/, '{\n"a":1\n}\n{\n"hush" 1\n}'],
+  [
+    /line 1 of \S+ is a dead letter whose "body"/,
+    '{"id":"1","reason":"r","unknownSteps":[],"body":["hush"]}',
+  ],
   [/line 2 is not UTF-8/, Buffer.concat([Buffer.from('"ö"\n'), Buffer.from('"hush ö"', 'latin1')])],
   [/it is not text/, 'PK\x03\x04\0\0hush'],
   [/it is not text/, Buffer.from('"hush"', 'utf16le').subarray(0, -1)],
