@@ -74,9 +74,7 @@ async function run(given: string | undefined, options: ExportOptions): Promise<v
 
 /** `console.log` would neither wait for a slow reader nor report a full disk. */
 function printAll(options: LookOptions): Promise<ExportEnd> {
-  process.stdout.on('error', () => {
-    // The write that failed reports it, and the messages are still given back.
-  });
+  process.stdout.off('error', leaveToWrite).on('error', leaveToWrite);
   let count = 0;
   const print = (line: string) =>
     new Promise<void>((resolve, reject) => {
@@ -87,6 +85,10 @@ function printAll(options: LookOptions): Promise<ExportEnd> {
     () => `${count} exported`,
     () => exportDeadLetters(options, print),
   );
+}
+
+function leaveToWrite(): void {
+  // The write that failed reports the error. Without a listener the process would end with the messages hidden.
 }
 
 /** What the lines that were written lack. */

@@ -124,7 +124,11 @@ async function runLocally(options: LocalOptions): Promise<void> {
   }
 }
 
-async function sendAll(place: Place, lines: readonly string[], file: string | undefined): Promise<void> {
+async function sendAll(
+  place: Place,
+  lines: ReturnType<typeof readMessages>,
+  file: string | undefined,
+): Promise<void> {
   for (const [sent, line] of lines.entries()) {
     await sendLine(place, line).catch((cause: Error) => {
       throw new Error(`message ${sent + 1} of ${file} and those after it were not sent: ${cause.message}`, {

@@ -1,4 +1,5 @@
 // Answers for many messages, and for any step. An answer counts only for the parking that it was given for.
+import { setTimeout } from 'node:timers/promises';
 import { DeleteMessageCommand } from '@aws-sdk/client-sqs';
 import { beforeAll, expect, test, vi } from 'vitest';
 import { PoisonMessageError } from '../../../lib/core/errors.ts';
@@ -119,8 +120,9 @@ test('after effect-key-expired, a step that the claim lacks can be called done',
   const charges: unknown[] = [];
   const { road, exported, redrive } = await parked(['a'], {
     async work(attempt) {
+      await setTimeout(5);
       charges.push(
-        await attempt.step('charge', () => attempt.effectKey('charge', { lifetimeSeconds: 1e-9 })),
+        await attempt.step('charge', () => attempt.effectKey('charge', { lifetimeSeconds: 0.001 })),
       );
     },
     key: 'A-17',

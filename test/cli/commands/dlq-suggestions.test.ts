@@ -17,9 +17,10 @@ beforeAll(async () => {
   dlq = await onCall(aws, table);
 });
 
-const timeOut = () => Promise.reject(new DOMException('no answer', 'TimeoutError'));
+const timeOut = (): Promise<number> => Promise.reject(new DOMException('no answer', 'TimeoutError'));
 let isFixed = false;
-const reconcile = async () => (isFixed ? { done: true as const, result: 1 } : timeOut());
+const reconcile = async () =>
+  isFixed ? { done: true as const, result: 1 } : Promise.reject(new Error('no lookup'));
 const unlessFixed = (error: Error) => async () => isFixed || Promise.reject(error);
 
 const failures: Readonly<Record<string, (attempt: Attempt) => Promise<unknown>>> = {
@@ -28,7 +29,7 @@ const failures: Readonly<Record<string, (attempt: Attempt) => Promise<unknown>>>
   result: (attempt) => attempt.step('label', () => 'x'.repeat(70_000)),
   unknown: (attempt) => attempt.step('pay YQ==', timeOut, { atMostOnce: true }),
   reconcilable: (attempt) =>
-    attempt.step<number>('courier', timeOut, { atMostOnce: true, reconcile, reconcileAfterSeconds: 0 }),
+    attempt.step('courier', timeOut, { atMostOnce: true, reconcile, reconcileAfterSeconds: 0 }),
 };
 
 /** As a shell splits them. */
