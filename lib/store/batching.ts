@@ -102,7 +102,7 @@ type Look = { readonly row: ClaimRow | undefined };
  *                            2 refused ──▶ read together: whose row stands there
  *
  * Nothing waits for company. Whatever did not land is repeated as the single write, and so are a lone write, a claim
- * over a row that was seen, and an outcome with writes beside it.
+ * over any row but that of a failed attempt, and an outcome with writes beside it.
  */
 export function batchedClaims(single: ClaimStore, batches: Batches): ClaimStore {
   const { ambient, tableName = '' } = single;
@@ -153,7 +153,11 @@ export function batchedClaims(single: ClaimStore, batches: Batches): ClaimStore 
     },
     acquire(row, over, limit, nowMillis) {
       const alone = (left: CallLimit) => single.acquire(row, over, left, nowMillis);
-      return over !== undefined ? alone(limit) : shared(refOf(row), inserting(row), limit, alone);
+      if (over === undefined) return shared(refOf(row), inserting(row), limit, alone);
+      const isRetry = over.status === 'released' && over.settledAt !== undefined;
+      return isRetry
+        ? shared(refOf(row), () => retryStatement(tableName, row, over), limit, alone)
+        : alone(limit);
     },
     commit(row, over, writes, limit) {
       const alone = (left: CallLimit) => single.commit(row, over, writes, left);
@@ -189,6 +193,24 @@ function insertStatement(tableName: string, row: ClaimRow): BatchStatement {
   const { claim, status, fence, owner, attempts, expiresAt, firstClaimedAt, ...more } = row;
   const Parameters: AttributeValue[] = [{ S: claim }];
   const Statement = `INSERT INTO "${tableName}" VALUE {'claim':?,'status':'${status}','fence':${fence},'owner':'${owner}','attempts':${attempts},'expiresAt':${expiresAt},'firstClaimedAt':${firstClaimedAt}${listed(more, ",'", "':", Parameters)}}`;
+  return { Statement, Parameters };
+}
+
+/**
+ * Claims the row of a failed attempt, under the condition that the single write has. A released row changes only with
+ * its fence, so `over` has all that must be cleared. That is set to null, which is read as missing.
+ */
+function retryStatement(tableName: string, row: ClaimRow, over: ClaimRow): BatchStatement {
+  const { claim, status, ...more } = row;
+  const Parameters: AttributeValue[] = [];
+  let set = `"status"='${status}'${listed(more, ',"', '"=', Parameters)}`;
+  for (const name of Object.keys(over)) {
+    if (row[name as keyof ClaimRow] !== undefined) continue;
+    set += `,"${name}"=?`;
+    Parameters.push({ NULL: true });
+  }
+  const Statement = `UPDATE "${tableName}" SET ${set} WHERE "claim"=? AND "fence"=${over.fence} AND "owner"=? AND "status"='released'`;
+  Parameters.push({ S: claim }, { S: over.owner });
   return { Statement, Parameters };
 }
 

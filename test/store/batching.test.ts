@@ -1,8 +1,9 @@
 import { randomUUID } from 'node:crypto';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
+import { type ClaimRow, refOf } from '../../lib/core/words.ts';
 import { type Batches, batchedClaims } from '../../lib/store/batching.ts';
 import { claimStore } from '../../lib/store/claim-store.ts';
-import { rowToItem } from '../../lib/store/row.ts';
+import { itemToRow, rowToItem } from '../../lib/store/row.ts';
 import { memoryTable } from '../../testing/memory-table/memory-table.ts';
 import { ask, claimed, limit, row, settlement } from '../support/claims.ts';
 import { handClock } from '../support/hand-clock.ts';
@@ -92,6 +93,61 @@ describe('claims of one moment', () => {
     const verdicts = await Promise.all(keys(3).map((rowKey) => ask(retrying.store, rowKey)));
     expect(statusesOf(verdicts)).toEqual(['claimed', 'claimed', 'claimed']);
     await retrying.close();
+  });
+});
+
+describe('retries of one moment', () => {
+  const failure = { status: 'released', settledAt: 1, failedWithEvent: true, owner: "it's" } as const;
+
+  async function failedRows(count: number, on = bench, more: object = {}): Promise<ClaimRow[]> {
+    const items = keys(count).map((claim) => rowToItem({ ...row({ claim, ...failure }), ...more }));
+    for (const item of items) await on.seed(item);
+    return items.map(itemToRow);
+  }
+  const next = ({ claim, fence }: ClaimRow) => row({ claim, fence: fence + 1, owner: 'next', attempts: 2 });
+  const retryAll = (rows: readonly ClaimRow[], { store } = bench) =>
+    Promise.all(rows.map((over) => store.acquire(next(over), over, limit)));
+
+  test('ten travel in one call, and nothing of the failed attempt is left', async () => {
+    const rows = await failedRows(10);
+    countFromHere();
+    expect(statusesOf(await retryAll(rows))).toEqual(Array(10).fill('landed'));
+    expect(callsSince()).toBe(1);
+    for (const over of rows) expect(await bench.store.read(over.claim, limit)).toEqual(next(over));
+  });
+
+  test('nor is an end time that format 0 wrote for an unknown end', async () => {
+    const rows = await failedRows(2, bench, { version: 1, reason: 'end-unknown' });
+    await retryAll(rows);
+    for (const over of rows) expect(await bench.store.read(over.claim, limit)).toEqual(next(over));
+  });
+
+  test.each([{ fence: 9 }, { owner: 'another' }, { status: 'completed' }])(
+    'one whose row has %j by now is refused, and changes nothing',
+    async (change) => {
+      const rows = await failedRows(3);
+      const changed = rowToItem({ ...rows[0], ...change });
+      await bench.seed(changed);
+      expect(statusesOf(await retryAll(rows))).toEqual(['refused', 'landed', 'landed']);
+      expect(await bench.item(rows[0]?.claim ?? '')).toEqual(changed);
+    },
+  );
+
+  test('an echo of our own is recognised', async () => {
+    const retrying = await openDynamoBench(dynamo, undefined, 3, 'auto');
+    const rows = await failedRows(3, retrying);
+    retrying.loseNextReply();
+    expect(statusesOf(await retryAll(rows, retrying))).toEqual(Array(3).fill('landed'));
+    await retrying.close();
+  });
+
+  test('steps can be recorded where earlier ones were cleared', async () => {
+    const rows = await failedRows(2, bench, { steps: '[]', stepsVersion: 3 });
+    await retryAll(rows);
+    for (const over of rows) {
+      await bench.store.recordSteps?.(refOf(next(over)), { steps: '[]', stepsVersion: 1 }, limit);
+      expect(await bench.store.read(over.claim, limit)).toMatchObject({ stepsVersion: 1 });
+    }
   });
 });
 

@@ -29,9 +29,22 @@ export const comparingLess =
   (send: Batches['write']): Batches['write'] =>
   (statements, signal) =>
     send(
-      statements.map((one) => relaxed(one, names)),
+      statements.map((one) => (isRetry(one) ? one : relaxed(one, names))),
       signal,
     );
+
+const isRetry = ({ Statement }: BatchStatement) => Statement.includes(`SET "status"='leased'`);
+
+/** The engine over retries that change on their way. */
+function overRetries(changed: (retry: BatchStatement) => BatchStatement): Engine {
+  return overBatches(
+    (send) => (statements, signal) =>
+      send(
+        statements.map((one) => (isRetry(one) ? changed(one) : one)),
+        signal,
+      ),
+  );
+}
 
 function relaxed({ Statement, Parameters }: BatchStatement, names: readonly string[]): BatchStatement {
   const [change = '', where] = Statement.split(' WHERE ');
@@ -79,6 +92,20 @@ const sleepers = {
   followUps: 0,
   habits: { ...quiet.habits, ignoresSignal: 80, slow: 60 },
   rates: { ...quiet.rates, freeze: 6, deliveredTwice: 40 },
+} as const;
+
+/** Batches that fail together and come back together, often to two workers. */
+const retried = {
+  ...inStep,
+  ...quiet,
+  fifo: false,
+  messages: 8,
+  batchSize: 8,
+  workers: 3,
+  maxAttempts: 4,
+  habits: { ...quiet.habits, throws: 80 },
+  rates: { ...quiet.rates, deliveredTwice: 60, lateCopy: 60 },
+  faults: 200,
 } as const;
 
 /** A store that gives a write which was not done in a call as much time again. */
@@ -163,6 +190,17 @@ export const batchingTwins: readonly Twin[] = [
       rates: { ...quiet.rates, lateCopy: 80 },
       faults: 200,
     },
+  },
+  {
+    without: 'the seen claim in a batched retry',
+    engine: () => overRetries((retry) => relaxed(retry, ['fence', 'owner'])),
+    focus: retried,
+  },
+  {
+    without: 'a cleared end in a batched retry',
+    engine: () =>
+      overRetries((retry) => ({ ...retry, Statement: retry.Statement.replace('"settledAt"', '"unread"') })),
+    focus: { ...retried, habits: { ...retried.habits, crashes: 30 } },
   },
   {
     without: 'one write for each row in a call',

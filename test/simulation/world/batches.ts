@@ -62,7 +62,7 @@ async function landAll(
     world.court.accuse('L7', 'a call holds what DynamoDB can only refuse as a whole');
     throw awsError('ValidationException');
   }
-  const claims = singles.filter((single) => 'Put' in single && single.Put.Item.status?.S === 'leased').length;
+  const claims = singles.filter(isClaim).length;
   addBatched(world.batched, { claims, outcomes: singles.length - claims });
   const answers: (StatementError | undefined)[] = [];
   for (const single of singles) {
@@ -80,6 +80,12 @@ function read(world: World, statement: BatchStatement): SingleWrite {
     world.court.accuse('the world', (error as Error).message);
     throw error;
   }
+}
+
+function isClaim(single: SingleWrite): boolean {
+  const status =
+    'Put' in single ? single.Put.Item.status : single.Update.ExpressionAttributeValues?.[':new_status'];
+  return status?.S === 'leased';
 }
 
 function rowKeyOf(single: SingleWrite): string {
