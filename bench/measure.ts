@@ -10,6 +10,8 @@ export interface Row {
   /** The workload, where this is one of its three rows: `time`, `processor` and `requests`. */
   readonly work?: string;
   readonly isCost?: boolean;
+  /** Whether it compares an existing handler with and without `wrapHandler`. */
+  readonly isOfExisting?: boolean;
 }
 
 /** A measure of the benchmark, run by itself or with the others. */

@@ -27,17 +27,22 @@ less is better.`;
 const aboutInbox = `The inbox rows insert one order into PostgreSQL on the same machine. Powertools has no inbox, so it runs the plain
 transaction. A database farther away adds its distance to each of the [inbox’s statements](../docs/sql.md).`;
 
+const aboutExisting = `The handler works on its records side by side, 20 to 80 ms each. A round trip is a read of a missing row, with
+the 5 ms that are added to each request.`;
+
 const aboutCost = `Write units as the local DynamoDB reports them. Dollars are on-demand writes and storage, without backups, at
 [these prices](../docs/cost.md).`;
 
 export function markdownOf(rows: readonly Row[], circumstances: Circumstances): string {
   const works = rows.filter(({ work }) => work !== undefined);
   const costs = rows.filter(({ isCost }) => isCost);
-  const others = rows.filter((row) => !works.includes(row) && !costs.includes(row));
+  const existing = rows.filter(({ isOfExisting }) => isOfExisting);
+  const others = rows.filter((row) => ![...works, ...costs, ...existing].includes(row));
   const parts = [
     '# Benchmark results',
     ...(works.length > 0 ? ['## Real work', aboutWork, workTable(works)] : []),
     ...inboxSection(works),
+    ...(existing.length > 0 ? ['## An existing handler', aboutExisting, sideTable(existing)] : []),
     ...(costs.length > 0 ? ['## Cost', aboutCost, sideTable(costs)] : []),
     ...(others.length > 0 ? ['## More figures', sideTable(others)] : []),
     '## How it was measured',
@@ -90,12 +95,13 @@ function inboxSection(rows: readonly Row[]): readonly string[] {
 /** One line for each row, and a column for each side. */
 function sideTable(rows: readonly Row[]): string {
   const sides = sidesOf(rows);
+  const hasRatio = rows.some(({ ratio }) => ratio !== undefined);
   const lines = rows.map((row) => [
     row.measure,
     ...sides.map((side) => figureText(row, side, spreadText)),
-    ratioText(row),
+    ...(hasRatio ? [ratioText(row)] : []),
   ]);
-  return table([...sides, 'ratio'], lines);
+  return table(hasRatio ? [...sides, 'ratio'] : sides, lines);
 }
 
 function factsOf({ date, machine, node, peer, loadBefore, seconds }: Circumstances): string[] {

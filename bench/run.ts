@@ -6,6 +6,7 @@ import { bundles } from './measures/bundles.ts';
 import { coldImport } from './measures/cold-import.ts';
 import { cost } from './measures/cost.ts';
 import { cpu } from './measures/cpu.ts';
+import { existing } from './measures/existing.ts';
 import { inFlight } from './measures/in-flight.ts';
 import { inbox } from './measures/inbox.ts';
 import { oneEvent } from './measures/one-event.ts';
@@ -19,7 +20,7 @@ import { type Circumstances, markdownOf } from './report.ts';
 // npm run bench: sqs-once beside Powertools and the bare SDK; writes RESULTS.md and the README's picture anew.
 // With names of measures only these, and nothing is written: npm run bench -- work cost
 
-const always: readonly Measure[] = [work, inbox, cost, coldImport, oneEvent, inFlight, bundles];
+const always: readonly Measure[] = [work, existing, inbox, cost, coldImport, oneEvent, inFlight, bundles];
 /** For work on the engine: only when they are asked for. */
 const onRequest: readonly Measure[] = [traffic, cpu, replay, scale];
 

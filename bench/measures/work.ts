@@ -24,7 +24,7 @@ export const work: Measure = {
 };
 
 /** Until V8 has compiled both sides, as in a function that has run for a while. */
-async function warmUp(sides: readonly Side[]): Promise<void> {
+export async function warmUp(sides: readonly Side[]): Promise<void> {
   const tables = await startTables(sides);
   try {
     for (const side of sides) {
@@ -45,6 +45,18 @@ interface Taken {
 
 /** The time of a batch, and the processor time and requests of a message. */
 export async function measureWorkload(workload: Workload): Promise<readonly Row[]> {
+  const { name, rounds } = workload;
+  const samplesOf = await sampleWorkload(workload);
+  const limit = Array.from({ length: rounds }, (_, round) => limitMillis(workload, round));
+  return [
+    rowOf('time', 'ms', { ...samplesOf('millis'), limit }, { work: name }),
+    rowOf('processor', 'µs', samplesOf('cpuMicros'), { work: name }),
+    rowOf('requests', '', samplesOf('requests'), { work: name }),
+  ];
+}
+
+/** Runs the sides in turns, and returns their samples by figure. */
+export async function sampleWorkload(workload: Workload): Promise<(figure: keyof Taken) => Samples> {
   const { name, records, groups, rounds, earlier, distanceMillis = defaultDistanceMillis } = workload;
   const tables = await startTables([ours, peer]);
   const { client, traffic } = countingClient(tables.endpoint, distanceMillis);
@@ -75,14 +87,8 @@ export async function measureWorkload(workload: Workload): Promise<readonly Row[
   try {
     await inTurns([...handlers.keys()], warmUpRounds, sample);
     const taken = await inTurns([...handlers.keys()], rounds, sample);
-    const samplesOf = (figure: keyof Taken): Samples =>
+    return (figure) =>
       Object.fromEntries(Object.entries(taken).map(([side, all]) => [side, all.map((one) => one[figure])]));
-    const limit = Array.from({ length: rounds }, (_, round) => limitMillis(workload, round));
-    return [
-      rowOf('time', 'ms', { ...samplesOf('millis'), limit }, { work: name }),
-      rowOf('processor', 'µs', samplesOf('cpuMicros'), { work: name }),
-      rowOf('requests', '', samplesOf('requests'), { work: name }),
-    ];
   } finally {
     client.destroy();
     await tables.stop();

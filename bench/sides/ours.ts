@@ -37,7 +37,7 @@ function sideWith(
 const silentLogger = { info() {}, warn() {}, error() {} };
 
 /** Takes every visibility change; the peer makes none. */
-const silentSqs = { send: async () => ({}) };
+export const silentSqs = { send: async () => ({}) };
 
 export const ours = sideWith('sqs-once', 'claims', {});
 export const oursAllAtOnce = sideWith('sqs-once, all at once', 'claims', { concurrency: 100 });
