@@ -61,6 +61,9 @@ function goesOn(change: RowChange, before: ClaimRow, accuse: Accuse): void {
   if (after.attempts !== attempts && after.attempts !== attempts + 1) {
     accuse('L9', `attempts went from ${before.attempts} to ${after.attempts}`);
   }
+  if (after.status === 'leased' && after.attempts > before.attempts && after.settledAt !== undefined) {
+    accuse('L9', 'a new attempt has the end of an earlier one, which would hide its crash');
+  }
   if (before.reason === letGoReason && after.attempts > attempts && !isAfresh) {
     accuse('L9', 'work that a person let go of is tried again');
   }

@@ -200,7 +200,7 @@ export const batchingTwins: readonly Twin[] = [
     without: 'a cleared end in a batched retry',
     engine: () =>
       overRetries((retry) => ({ ...retry, Statement: retry.Statement.replace('"settledAt"', '"unread"') })),
-    focus: { ...retried, habits: { ...retried.habits, crashes: 30 } },
+    focus: retried,
   },
   {
     without: 'one write for each row in a call',
