@@ -1,6 +1,7 @@
 import type { Context, SQSBatchResponse, SQSEvent, SQSHandler } from 'aws-lambda';
 import { afterEach, beforeEach, describe, expect, expectTypeOf, it, vi } from 'vitest';
 import type { ExistingHandler } from '../../lib/consumer/whole-event/call-handler.ts';
+import { wrappedScopes } from '../../lib/consumer/whole-event/delete-finished.ts';
 import {
   attemptFor,
   PoisonMessageError,
@@ -11,10 +12,11 @@ import {
 } from '../../lib/index.ts';
 import { lambdaContext } from '../../testing/index.ts';
 import { again, failedIds, fifoRecord, record } from '../support/records.ts';
-import { faces, middys, world } from '../support/rig.ts';
+import { faces, middys, wholeEvent, world } from '../support/rig.ts';
 
 const warnings: string[] = [];
 beforeEach(() => {
+  wrappedScopes.clear();
   vi.spyOn(console, 'warn').mockImplementation((text) => void warnings.push(text));
 });
 afterEach(() => {
@@ -108,22 +110,21 @@ describe.each([false, true])('with perRecord: %s', (perRecord) => {
   it.each(Object.entries(throwing))(
     'a handler that %s fails the invocation with its error',
     async (_, handler) => {
-      const { deliver, consumer, sqs } = wrapped(handler, { perRecord, partialResponses: false });
-      sqs.answer('DeleteMessageBatch', () => Promise.reject(new Error('denied')));
+      const { deliver, consumer, deleted } = wrapped(handler, { perRecord, partialResponses: false });
       await consumer(() => {})([record('m1')]);
       await expect(deliver(three())).rejects.toBe(noStock);
+      expect(deleted()).toEqual([]);
     },
   );
 
   it('there is no answer while the handler runs, so that the timeout ends it', async () => {
     const hanging = Promise.withResolvers<void>();
     const hangsAtM2 = async (event: SqsEvent) => idsOf(event).includes('m2') && hanging.promise;
-    const { deliver, clock, deleted } = wrapped(hangsAtM2, { perRecord });
+    const { deliver, clock } = wrapped(hangsAtM2, { perRecord });
     const answered = vi.fn();
     const answer = deliver(three(), clock.context(10_000)).then(answered, answered);
     await clock.pass(10_000);
     expect(answered).not.toHaveBeenCalled();
-    expect(deleted()).toEqual(perRecord ? [record('m1').receiptHandle] : []);
     hanging.resolve();
     await clock.until(answer);
   });
@@ -156,6 +157,29 @@ describe.each([false, true])('with perRecord: %s', (perRecord) => {
     expect(failedIds(await wrapped(handler, { perRecord }).deliver(three()))).toEqual([]);
     expect(numbers).toEqual([1, 1, 1]);
     expect(() => attemptFor(record('m1'))).toThrow('not being handled');
+  });
+});
+
+describe('finished messages stay in the queue', () => {
+  it('where another wrapped handler may still need them', async () => {
+    const { deliver, deleted } = wrapped(listM2, { partialResponses: false });
+    wrapped(listM2, { scope: 'audit' });
+    await expect(deliver(three())).rejects.toThrow('1 of 3 messages');
+    expect(deleted()).toEqual([]);
+  });
+
+  it.each(middys)('where a consumer around the handler answers for them (%s)', async (_, middy) => {
+    const { deliver, deleted } = wrapped(listM2, { partialResponses: false });
+    const outer = wholeEvent(middy, world().options(), ({ Records }) => deliver(Records));
+    await expect(outer(three())).rejects.toThrow('1 of 3 messages');
+    expect(deleted()).toEqual([]);
+  });
+
+  it('where SQS refuses to delete them, with a warning', async () => {
+    const { deliver, sqs } = wrapped(listM2, { partialResponses: false });
+    sqs.answer('DeleteMessageBatch', () => Promise.reject(new Error('denied')));
+    await expect(deliver(three())).rejects.toThrow('1 of 3 messages');
+    expect(warnings).toContainEqual(expect.stringContaining('DeleteMessage was refused'));
   });
 });
 

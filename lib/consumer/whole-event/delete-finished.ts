@@ -5,14 +5,19 @@ import { beforeTheEnd } from '../../invocation/invocation.ts';
 import { sqsSdk } from '../../invocation/patient-sqs.ts';
 import type { SqsRecord } from '../../message/record.ts';
 import { sendInBatches } from '../../settle/visibility.ts';
+import { isInHand } from './attempt-for.ts';
+
+/** The scopes that `wrapHandler` was given. With several, a message that one has finished may be work for another. */
+export const wrappedScopes = new Set<string>();
 
 /**
- * Deletes acknowledged messages before their invocation fails. Lambda would bring them back with the failed ones, and
- * after a few receives SQS would move finished work to the dead-letter queue.
+ * Deletes acknowledged messages before we fail an invocation that the handler did not fail. Lambda would bring them back
+ * with the failed ones, and after a few receives SQS would move finished work to the dead-letter queue.
  *
  * Never rejects: a message that is not deleted comes back as a duplicate.
  */
-export function deleteFinished(invocation: Invocation, records: readonly SqsRecord[]): Promise<void> {
+export async function deleteFinished(invocation: Invocation, records: readonly SqsRecord[]): Promise<void> {
+  if (wrappedScopes.size > 1 || records.some(isInHand)) return;
   return beforeTheEnd(invocation, async (signal) => {
     for (const [queueArn, ofQueue] of Map.groupBy(records, ({ eventSourceARN }) => eventSourceARN)) {
       const queueUrl = await invocation.queueForAnswer(queueArn).url();

@@ -8,6 +8,7 @@ import { dynamoClaims } from '../../store/dynamo.ts';
 import { createConsumer } from '../event.ts';
 import { consumerChecks, consumerSettings } from '../settings.ts';
 import { callHandler, type ExistingHandler } from './call-handler.ts';
+import { wrappedScopes } from './delete-finished.ts';
 import { consumeWrapped, type Wrapped } from './wrapped-event.ts';
 
 /** Options of {@link wrapHandler}: those of every consumer, and `perRecord`. */
@@ -27,6 +28,9 @@ export type WrapHandlerOptions<Body = unknown> = ConsumerOptions<Body> & {
  * The result has the handler's type, and answers an SQS event with `{ batchItemFailures }`. Where the invocation must
  * fail because the handler threw, it rejects with that same error. Other events go straight to the handler. So does
  * every call with `SQS_ONCE_DISABLED=true`, which is for unit tests.
+ *
+ * Wrap all that your function does with a record. Without `partialResponses`, finished messages may be deleted before
+ * the invocation fails, and code after the wrapped handler would never see them.
  *
  * @throws ConfigurationError at once, for options that are unknown or impossible. A missing table, and
  * `SQS_ONCE_DISABLED` on Lambda, fail each invocation instead.
@@ -56,6 +60,7 @@ export function wrapHandlerIn<Handler extends ExistingHandler, Body>(
 ): Handler {
   const prepare = checkNowPrepareLater(options, gate);
   checked('the handler of wrapHandler', handler, aFunction);
+  wrappedScopes.add(options.scope);
   let wrapped: Wrapped | undefined;
 
   async function protect(event: unknown, context: unknown, third: unknown): Promise<unknown> {

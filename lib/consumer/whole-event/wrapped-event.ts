@@ -34,17 +34,17 @@ export async function consumeWrapped(
   const response = perRecord
     ? await consumeEvent(opened, records, context, recordHandler(event, calls.make))
     : await consumeWhole(new WholeEvent(opened, records, context), event, calls.make);
-  const failedIds = new Set(response.batchItemFailures.map(({ itemIdentifier }) => itemIdentifier));
-  const mustFail = !partialResponses && failedIds.size > 0;
-  if (!mustFail && calls.running.size === 0) return response;
-
-  const finished = records.filter(({ messageId }) => !failedIds.has(messageId));
-  await deleteFinished(invocation, finished);
   // Old code knows no abort signal. A timeout ends its process. An answer would only freeze it, and it would go on in
   // the next invocation, beside its own retry.
   await Promise.allSettled(calls.running);
-  if (!mustFail) return response;
+  const failedIds = new Set(response.batchItemFailures.map(({ itemIdentifier }) => itemIdentifier));
+  if (partialResponses || failedIds.size === 0) return response;
+
   for (const [messageId, error] of calls.thrownFor) if (failedIds.has(messageId)) throw error;
+  await deleteFinished(
+    invocation,
+    records.filter(({ messageId }) => !failedIds.has(messageId)),
+  );
   throw new Error(
     `${failedIds.size} of ${records.length} messages must be retried, so the invocation fails; finished messages will not run again. If the event source mapping has ReportBatchItemFailures, give wrapHandler partialResponses: true.`,
   );
