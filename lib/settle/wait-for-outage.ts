@@ -78,16 +78,19 @@ function waitingSince({
 const usualTimes = { retentionSeconds: 4 * 86_400, visibilitySeconds: 30 };
 
 async function limitsOf({ invocation, record, fifoGroup }: Delivery): Promise<OutageLimits> {
-  const { options, backoff, maxAttempts, retentionMillis } = invocation.settings;
+  const { options, backoff, maxAttempts, retentionMillis, queueDecides } = invocation.settings;
   const queue = invocation.queueOf(record.eventSourceARN);
   const [maxReceiveCount, times] = await Promise.all([queue.maxReceiveCount(), queue.times()]);
   const { retentionSeconds = usualTimes.retentionSeconds, visibilitySeconds = usualTimes.visibilitySeconds } =
     times ?? {};
   const { minSeconds, factor } = backoff || { minSeconds: visibilitySeconds, factor: 1 };
+  const policy = queueDecides.waits ? await queue.ownPolicy() : undefined;
+  // A queue's few receives must last as long as they do without us.
+  const queueSeconds = Number.isFinite(policy?.maxReceiveCount) ? visibilitySeconds : 0;
   const fifo = fifoGroup !== undefined;
   return {
     maxMillis: (options.outage?.maxSeconds ?? defaultOutageSeconds) * 1_000,
-    minWaitMillis: minSeconds * 1_000,
+    minWaitMillis: Math.max(minSeconds, queueSeconds) * 1_000,
     factor,
     maxAttempts,
     maxReceiveCount,

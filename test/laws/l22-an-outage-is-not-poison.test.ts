@@ -141,6 +141,16 @@ describe.each([
   });
 });
 
+describe('3 receives with a visibility timeout of 5 minutes', () => {
+  const queue = { maxReceiveCount: 3, visibilitySeconds: 300 };
+
+  test('survive 10 minutes, as they do without us', () =>
+    heals({ ...queue, downMillis: 10 * minute }, 30 * minute));
+
+  test('follow a backoff that is given', async () =>
+    expect(await parksAll({ ...queue, options: { backoff: { minSeconds: 1 } } })).toBeLessThan(minute));
+});
+
 describe('a message is parked', () => {
   test('after 12 hours', async () => expect(await parksAll({})).toBe(12 * hour));
 

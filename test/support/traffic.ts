@@ -38,7 +38,7 @@ export const throwingForms = wholeEventForms('throws', (runs) => Promise.all(run
 /** What `IdempotentConsumer` gives a queue and its function. */
 const usualQueue = { maxReceiveCount: 50, retentionMillis: 4 * 86_400_000, timeoutMillis: 30_000 };
 
-export type QueueSettings = Partial<typeof usualQueue>;
+export type QueueSettings = Partial<typeof usualQueue & { visibilitySeconds: number }>;
 
 interface Queued {
   record: SqsRecord;
@@ -71,6 +71,7 @@ export async function drain(
     Attributes: {
       RedrivePolicy: JSON.stringify({ deadLetterTargetArn, maxReceiveCount }),
       MessageRetentionPeriod: String(retentionMillis / 1_000),
+      VisibilityTimeout: settings.visibilitySeconds?.toString(),
     },
   }));
   w.sqs.answer('ChangeMessageVisibilityBatch', ({ Entries }) => {
