@@ -1,6 +1,7 @@
 // Each adapter describes only the methods that it calls, so neither the code nor the types depend on a driver.
 import { hasMethods } from '../core/checks.ts';
 import { StepUsageError } from '../core/errors.ts';
+import { withClient } from './postgres-js.ts';
 import type { Sql, SqlValue } from './sql.ts';
 
 /**
@@ -67,7 +68,7 @@ export function fromDrizzle<Query>(
     hasMethods(tx, 'execute') && typeof sql === 'function',
     "the transaction, and sql from 'drizzle-orm'",
   );
-  return async (text, ...values) => {
+  return withClient(Object(tx).session?.client, async (text, ...values) => {
     try {
       return rowsOfDriver(await tx.execute(sql(text, ...values)));
     } catch (error) {
@@ -75,7 +76,7 @@ export function fromDrizzle<Query>(
       const { params, cause } = Object(error);
       throw params === undefined ? error : new Error('a query of the SQL inbox failed', { cause });
     }
-  };
+  });
 }
 
 /** Drizzle passes on what its driver returns: `{ rows }`, `[rows, fields]`, or the rows. */

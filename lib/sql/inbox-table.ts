@@ -1,6 +1,7 @@
 import { ConfigurationError, shown } from '../core/errors.ts';
 import { type Dialect, dialects, dialectThatRefused } from './dialects.ts';
 import type { Entry, NewEntry } from './entry.ts';
+import { checkPostgresJs } from './postgres-js.ts';
 import { execute, hasCode, type Sql, select } from './sql.ts';
 
 /** Every statement on one inbox table. */
@@ -25,6 +26,7 @@ export class InboxTable {
   /** Inserts the entry unless its id is taken, and returns the locked row. Undefined outside a transaction. */
   async reserve(sql: Sql, entry: NewEntry): Promise<Entry | undefined> {
     const { dialect, quoted } = this;
+    await checkPostgresJs(sql);
     try {
       if (!(sql.isInTransaction?.() || (await dialect.isInTransaction(sql, quoted)))) return undefined;
       const row = await dialect.write(sql, quoted, entry.id, {
