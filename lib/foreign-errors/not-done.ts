@@ -64,11 +64,13 @@ function ownEvidence(cause: Cause, outer: Cause, behind: readonly unknown[]): Ev
   if (!statuses.every((status) => isRefusal(status, cause, outer))) return 'maybe-done';
   if (syscall !== undefined) return failedToConnect(cause) ? 'not-done' : 'maybe-done';
   if (matches(unconnected, code) || hasCodeFor(cause, 'unconnected')) return 'not-done';
+  // A reply that came unasked, as the connection closed, refuses nothing.
+  if ((smtpReplyOf(cause) ?? 0) >= 400)
+    return cause.command === 'CONN' && matches(interrupted, code) ? 'maybe-done' : 'not-done';
   // Clients copy the code of their cause, which knows in which call it arose.
   const isCopied = behind.some((next) => Object(next).code === code);
   if (matches(interrupted, name) || (!isCopied && matches(interrupted, code))) return 'maybe-done';
-  const isRefused = statuses.length > 0 || hasCodeFor(cause, 'throttled') || (smtpReplyOf(cause) ?? 0) >= 400;
-  return isRefused ? 'not-done' : 'none';
+  return statuses.length > 0 || hasCodeFor(cause, 'throttled') ? 'not-done' : 'none';
 }
 
 /** A timeout, a conflict with a request that still runs, and a caller that left. */
@@ -77,6 +79,6 @@ const openStatuses = [408, 409, 499];
 function isRefusal(status: number, cause: Cause, outer: Cause): boolean {
   if (status !== 503) return status >= 400 && status < 500 && !openStatuses.includes(status);
   // Heroku's router sends a bare 503 while the work goes on. A returned error has its headers beside it.
-  const holder = outer.error === cause ? outer : cause;
-  return retryAfterOf(holder) !== undefined || hasCodeFor(cause, 'throttled');
+  const holders = [cause, Object(cause.cause), outer.error === cause ? outer : {}];
+  return holders.some((holder) => retryAfterOf(holder) !== undefined) || hasCodeFor(cause, 'throttled');
 }

@@ -8,8 +8,12 @@ import { PrismaClient as PostgresClient } from './generated/postgresql/client.ts
 /** Prisma's defaults are too short for a busy machine. */
 const transactionOptions = { maxWait: 60_000, timeout: 60_000 };
 
+export function postgresPrisma(pool: ConstructorParameters<typeof PrismaPg>[0]) {
+  return new PostgresClient({ adapter: new PrismaPg(pool), transactionOptions });
+}
+
 function postgres(url: string): Database {
-  const prisma = new PostgresClient({ adapter: new PrismaPg({ connectionString: url }), transactionOptions });
+  const prisma = postgresPrisma({ connectionString: url });
   return {
     pool: fromPrisma(prisma),
     transaction: (work) => prisma.$transaction((tx) => work(fromPrisma(tx))),
