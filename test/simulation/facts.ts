@@ -47,6 +47,8 @@ export interface Run {
   collected: boolean;
   /** Whether its steps may keep it from counting: one was refused, or its time ran out after it got one done. */
   isExcused?: () => boolean;
+  /** The first error of a step that it caught. If it then returns, it counts as having thrown this. */
+  caught?: unknown;
 }
 
 /** A body that is being read. */
@@ -104,6 +106,8 @@ export interface Work {
   readonly effectKeys: Map<string, string>;
   /** Processes that acknowledged it without a record, since the table could not be told. */
   readonly unrecordedBy: Set<string>;
+  /** From when the courier's lookup shows its last booking. */
+  bookingListedAtMillis?: number;
 }
 
 /** One row before and after a write. */

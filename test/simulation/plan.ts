@@ -125,6 +125,11 @@ export interface Plan {
   readonly calm: boolean;
   /** Events have null for the members that they lack. */
   readonly nulls: boolean;
+  /** The options of the step that must not repeat. */
+  readonly booking: 'abandoned' | 'at most once' | 'reconciled';
+  readonly reconcileAfterSeconds: number;
+  /** Handlers catch the error of a step that was refused or whose end is unknown, go on, and return. */
+  readonly catchesSteps: boolean;
 }
 
 /** Mostly off, so that most worlds have few kinds of trouble and shrink to fewer. */
@@ -232,6 +237,9 @@ const anyPlans: fc.Arbitrary<Plan> = fc.record({
   outageMaxSeconds: fc.constantFrom(43_200, 43_200, 120),
   calm: fc.constantFrom(false, false, false, false, true),
   nulls: fc.boolean(),
+  booking: fc.constantFrom('abandoned', 'at most once', 'reconciled', 'reconciled'),
+  reconcileAfterSeconds: fc.constantFrom(60, 5, 300),
+  catchesSteps: fc.boolean(),
 });
 
 /** Answers that tell of each message. A handler that gives another one throws when a message failed. */

@@ -52,7 +52,7 @@ beforeEach(() => {
 test.each(twins)(
   'an engine without $without breaks a law',
   { timeout: 120_000 },
-  async ({ without, engine, focus = {} }) => {
+  async ({ without, law, engine, focus = {} }) => {
     const seed = nearerSeeds[without] ?? usualSeed;
     const found = await search({
       worlds,
@@ -62,6 +62,7 @@ test.each(twins)(
       shrink: false,
     });
     expect(found, `no law is broken in ${worlds} worlds from seed ${seed}`).toBeDefined();
+    if (law !== undefined) expect(found?.history.violation?.law).toBe(law);
     // What the whole engine does wrong too, the missing guard does not explain.
     expect((await runWorld(found?.plan as Plan)).violation).toBeUndefined();
     if (process.env.SIMULATION_TOLD)

@@ -15,12 +15,13 @@ import { resultsAreTheirOwn } from './results.ts';
 import { rowsChangeByTheRules } from './rows.ts';
 import { runsStartUnderTheirClaim } from './runs.ts';
 import { whatStandsStillIsAnswered } from './standing.ts';
-import { recordedStepsAreDone } from './steps.ts';
+import { recordedStepsAreDone, refusalsAreNoSuccess } from './steps.ts';
 import { strangersOnlySpeakForThemselves } from './strangers.ts';
 
 /** What is watched at every step and at the end. */
 export const laws: readonly LawIn[] = [
   rowsChangeByTheRules,
+  refusalsAreNoSuccess,
   runsStartUnderTheirClaim,
   suspectsRunAlone,
   writesLandWithTheirOutcome,

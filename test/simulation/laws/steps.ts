@@ -1,6 +1,6 @@
 import { readSteps } from '../../../lib/core/steps.ts';
 import { beginsAnew, type RowChange, type Work } from '../facts.ts';
-import { booking } from '../world/steps.ts';
+import { booking, fallback } from '../world/steps.ts';
 import type { LawIn } from './law.ts';
 
 /** What was done for the payload that a row stands for. */
@@ -10,7 +10,7 @@ interface Known {
   isBooked: boolean;
 }
 
-/** L20: a recorded step does not run again, and a booking is repeated only when a person says so. */
+/** L20: a recorded step does not run again. L25: a booking is repeated only when a person says so. */
 export const recordedStepsAreDone: LawIn = ({ facts }, accuse) => {
   const knownOf = new Map<Work, Known>();
 
@@ -38,8 +38,21 @@ export const recordedStepsAreDone: LawIn = ({ facts }, accuse) => {
       const known = knownOf.get(work);
       if (known?.recorded.has(name)) accuse('L20', `the step ${name} is recorded and runs again`);
       if (name !== booking || known === undefined) return;
-      if (known.isBooked) accuse('L20', 'a booking is repeated, and nobody asked for it');
+      if (known.isBooked) accuse('L25', 'a booking is repeated, and nobody asked for it');
       known.isBooked = true;
     },
   };
 };
+
+/** L24: a handler that caught our refusal or an unknown end starts no other step, and its message is not done. */
+export const refusalsAreNoSuccess: LawIn = (_world, accuse) => ({
+  rowChanged({ work, after }) {
+    if (after.status !== 'completed' && after.status !== 'rejected') return;
+    const run = work.runs.find(({ claim }) => claim?.owner === after.owner);
+    if (run?.caught !== undefined) accuse('L24', `it is ${after.status} without a step of ${run.id}`);
+  },
+  stepWorked({ id }, name) {
+    if (name === fallback)
+      accuse('L24', `${id} falls back on other work, though a later attempt does the first`);
+  },
+});

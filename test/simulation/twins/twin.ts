@@ -9,6 +9,8 @@ import type { Engine } from '../world/world.ts';
 export interface Twin {
   /** The guard that is missing. */
   readonly without: string;
+  /** The law that has to break, where any other would prove too little. */
+  readonly law?: string;
   readonly engine: () => Engine | Promise<Engine>;
   /** What its worlds have in common, so that they need not be many. */
   readonly focus?: Focus;

@@ -30,7 +30,8 @@ export function scriptOf(world: World, process: Process, parts: ScriptParts): Sc
     const run = world.clerk.runStarted(process, record.messageId, attempt);
     try {
       const result = await perform(world, process, parts, { record, body }, attempt, run);
-      run.end = 'returned';
+      run.end = run.caught === undefined ? 'returned' : 'threw';
+      run.error = run.caught;
       return result;
     } catch (error) {
       run.end = 'threw';
