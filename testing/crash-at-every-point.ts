@@ -1,4 +1,6 @@
 import { millisUntilFree } from '../lib/core/lease.ts';
+import { isReconcilable, readSteps, type StepRecord } from '../lib/core/steps.ts';
+import type { ClaimRow } from '../lib/core/words.ts';
 import { toError } from '../lib/foreign-errors/thrown.ts';
 import type { SqsBatchResponse, SqsEvent } from '../lib/message/record.ts';
 import type { ClaimStore } from '../lib/store/port.ts';
@@ -31,7 +33,8 @@ export interface CrashRound {
   readonly claims: MemoryClaims;
   /**
    * Delivers the event to a worker that dies at `point`, then to a new worker. Messages that fail are delivered again
-   * until they are done or parked. Call it once in each round.
+   * until they are done or parked, and a request while a step waits for `reconcile`. The clock moves on, so that
+   * `reconcileAfterSeconds` takes no real time. Call it once in each round.
    *
    * @param makeHandler makes the Lambda handler of one worker, with the option `claims`
    * @param event from `sqsEvent` or `httpEvent`
@@ -50,7 +53,7 @@ export interface CrashRound {
  * await crashAtEveryPoint(async ({ deliver }) => {
  *   let bookings = 0;
  *   const makeHandler = (claims: ClaimStore) =>
- *     consumeOnce({ scope: 'test', claims }, (_, attempt) => attempt.step('courier', () => ++bookings, { abandoned: 'park' }));
+ *     consumeOnce({ scope: 'test', claims }, (_, attempt) => attempt.step('courier', () => ++bookings, { atMostOnce: true }));
  *   await deliver(makeHandler, sqsEvent([{ body: { orderId: 'A-17' } }]));
  *   if (bookings > 1) throw new Error('booked twice');
  * });
@@ -66,17 +69,14 @@ export async function crashAtEveryPoint(
     const clock = handClock();
     const claims = memoryClaims({ ...options, clock });
     const rows = () => claims.items().map(itemToRow);
-    const waitForLeases = (): void =>
-      clock.passSeconds(
-        Math.max(0, ...rows().map((row) => millisUntilFree(row.leaseEndsAt ?? 0, clock()))) / 1_000 + 1,
-      );
+    const wait = (): void => clock.passSeconds(millisUntilRetry(rows(), clock()) / 1_000 + 1);
     const watched = watchPoints(claims, (reached) => {
       for (const one of reached) points.add(one);
       return undefined;
     });
 
     async function deliver(makeHandler: MakeHandler, event: object): Promise<Delivered> {
-      const sendTo = sender(event, waitForLeases);
+      const sendTo = sender(event, wait, () => unreconciledSteps(rows()).length > 0);
       if (point !== 'none') {
         const doomed = crashAfter(point, claims);
         await doomed.run(() => sendTo(makeHandler(doomed.claims)));
@@ -106,11 +106,31 @@ export async function crashAtEveryPoint(
   return [...points];
 }
 
+function unreconciledSteps(rows: readonly ClaimRow[]): readonly StepRecord[] {
+  return rows
+    .filter(({ status }) => status !== 'parked')
+    .flatMap(readSteps)
+    .filter(isReconcilable);
+}
+
+/** Until every lease has ended. Only the handler knows its `reconcileAfterSeconds`, so the wait for that grows. */
+function millisUntilRetry(rows: readonly ClaimRow[], nowMillis: number): number {
+  const leases = rows.map(({ leaseEndsAt = 0 }) => millisUntilFree(leaseEndsAt, nowMillis));
+  const lookups = unreconciledSteps(rows).map(({ unknownSince }) =>
+    unknownSince === undefined ? 0 : 60_000 + 9 * (nowMillis - unknownSince),
+  );
+  return Math.max(0, ...leases, ...lookups);
+}
+
 /** The `maxReceiveCount` of `memorySqs()`. */
 const mostReceives = 15;
 
 /** Plays the queue, or the sender of a request. It remembers what is left when a worker dies. */
-function sender(event: object, wait: () => void): (handler: ReturnType<MakeHandler>) => Promise<unknown> {
+function sender(
+  event: object,
+  wait: () => void,
+  isReconciling: () => boolean,
+): (handler: ReturnType<MakeHandler>) => Promise<unknown> {
   let left = (event as Partial<SqsEvent>).Records;
   let receives = 0;
   return async (handler) => {
@@ -119,7 +139,11 @@ function sender(event: object, wait: () => void): (handler: ReturnType<MakeHandl
       receives += 1;
       return handler(structuredClone(given) as never, lambdaContext() as never);
     };
-    if (left === undefined) return invoke(event);
+    while (left === undefined) {
+      const answer = invoke(event);
+      await answer.catch(() => {});
+      if (!isReconciling() || receives >= mostReceives) return answer;
+    }
     let cause: unknown;
     while (receives < mostReceives) {
       try {

@@ -6,8 +6,8 @@ import type { ClaimStore } from '../lib/store/port.ts';
 /**
  * Where the process dies.
  * - `claim`: the claim is taken; user code has not started.
- * - `step-start:NAME`: the start of a step with `abandoned: 'park'` is recorded; its work has not begun.
- * - `step-work:NAME`: the step's work is done; its result is not recorded.
+ * - `step-start:NAME`: the start of a step with `atMostOnce` is recorded; its work has not begun.
+ * - `step-work:NAME`: the step's work is done, or `reconcile` has found it; its result is not recorded.
  * - `step-result:NAME`: the step's result is recorded; the handler has not got it.
  * - `work`: user code has returned; nothing of it is recorded.
  * - `outcome`: the outcome and the attempt's own writes are recorded; no follow-up is sent, nothing answered.

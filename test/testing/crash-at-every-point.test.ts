@@ -1,5 +1,5 @@
-import { expect, test } from 'vitest';
-import { consumeOnce, receiveOnce } from '../../lib/index.ts';
+import { describe, expect, test } from 'vitest';
+import { type Attempt, consumeOnce, receiveOnce } from '../../lib/index.ts';
 import { crashAtEveryPoint, httpEvent, sqsEvent } from '../../testing/index.ts';
 import { shipping } from '../support/shipping.ts';
 
@@ -60,6 +60,58 @@ test('a request is sent again after each crash', async () => {
     expect(answer).toMatchObject({ statusCode: 201 });
   });
   expect(points).toEqual(['claim', 'step-work:save', 'step-result:save', 'work', 'outcome']);
+});
+
+describe.each([0, 60, 43_200])('with reconcile after %i seconds', (reconcileAfterSeconds) => {
+  function courier(firstCall: 'answers' | 'books and fails' | 'only fails') {
+    const done = { calls: 0, bookings: 0 };
+    function book(): number {
+      const call = ++done.calls === 1 ? firstCall : 'answers';
+      if (call !== 'only fails') done.bookings += 1;
+      if (call !== 'answers') throw new Error('502');
+      return 201;
+    }
+    const handler = async (_: unknown, attempt: Attempt) => ({
+      statusCode: await attempt.step('courier', book, {
+        atMostOnce: true,
+        reconcile: () => (done.bookings > 0 ? { done: true, result: 201 } : { done: false }),
+        reconcileAfterSeconds,
+      }),
+    });
+    return { done, handler };
+  }
+  const firstCalls = ['answers', 'books and fails', 'only fails'] as const;
+
+  test.each(firstCalls)('a message books once if the first call %s', async (firstCall) => {
+    const points = await crashAtEveryPoint(async ({ deliver }) => {
+      const { done, handler } = courier(firstCall);
+      const { parked } = await deliver((claims) => consumeOnce({ ...quiet, claims }, handler), event);
+      expect([done.bookings, parked]).toEqual([1, []]);
+    });
+    expect(points).toEqual(expect.arrayContaining(['step-start:courier', 'step-work:courier']));
+  });
+
+  test.each(firstCalls)('a request books once if the first call %s', async (firstCall) => {
+    await crashAtEveryPoint(async ({ deliver }) => {
+      const { done, handler } = courier(firstCall);
+      const { answer } = await deliver(
+        (claims) => receiveOnce({ ...quiet, caller: 'public', claims }, handler),
+        httpEvent({ headers: { 'idempotency-key': 'k' } }),
+      );
+      expect([done.bookings, answer]).toMatchObject([1, { statusCode: 201 }]);
+    });
+  });
+});
+
+test('a reconcile that misses the booking fails the test', async () => {
+  const all = crashAtEveryPoint(async ({ deliver }) => {
+    let bookings = 0;
+    const handler = (_: unknown, { step }: Attempt) =>
+      step('courier', () => ++bookings, { atMostOnce: true, reconcile: () => ({ done: false }) });
+    await deliver((claims) => consumeOnce({ ...quiet, claims }, handler), event);
+    expect(bookings).toBe(1);
+  });
+  await expect(all).rejects.toThrow("after a crash at 'step-work:courier': expected 2 to be 1");
 });
 
 test('a test that delivers nothing does not pass', () =>
