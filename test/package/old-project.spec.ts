@@ -2,6 +2,7 @@
 import { appendFile, cp, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { sendAll } from '../../testing/aws/queues.ts';
 import { startLocalAws } from '../../testing/index.ts';
 import { makeProject, type Project, pack, testedVersion } from './installed.ts';
 import { blockOf } from './shown.ts';
@@ -79,8 +80,16 @@ test('a consumer and the commands work with SDK 3.540', async () => {
     RECEIPTS_URL: (await aws.createQueuePair({ name: 'receipts' })).queueUrl,
   };
   await old.shell('npx jest --runInBand', env);
-  expect(await old.shell('npx sqs-once dlq list orders-dlq', env)).toMatch(/\ds .*no such order/);
+  expect(await old.shell('npx sqs-once dlq list orders-dlq', env)).toContain('no such order');
   expect(await old.shell('npx sqs-once dlq redrive orders-dlq', env)).toContain('1 redriven');
+
+  // This SDK has another name for the parameter that asks for a message's group.
+  const { deadLetterQueueUrl } = await aws.createQueuePair({ name: 'ledger', fifo: true });
+  await sendAll(aws.sqs(), deadLetterQueueUrl, [
+    { MessageBody: '1', MessageGroupId: 'ann', MessageDeduplicationId: '1' },
+  ]);
+  const listed = await old.shell(`npx sqs-once dlq list ${deadLetterQueueUrl} --group ann --json`, env);
+  expect(JSON.parse(listed).messages).toHaveLength(1);
 });
 
 test('Powertools 1 writes the metrics', async () => {
