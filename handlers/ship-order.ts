@@ -1,7 +1,7 @@
 import { consumeOnce, isTransient } from '../lib/index.ts'; // in your project: 'sqs-once'
 import { fromPg, pgTransaction, sqlInbox } from '../lib/sql/index.ts'; // in your project: 'sqs-once/sql'
 import { connections, insertOrder, pool } from './orders-database.ts';
-import { bookCourier, Order, sendMail } from './shipping.ts';
+import { bookCourier, findBooking, NoVanError, Order, sendMail } from './shipping.ts';
 
 const inbox = sqlInbox({ dialect: 'postgres' });
 
@@ -21,9 +21,16 @@ export const handler = consumeOnce(
       inbox.once(attempt, 'save-order', fromPg(client), () => insertOrder(client, order)),
     );
 
-    // A second van is expensive. After a crash inside this step, a person asks the courier.
+    // A second van is expensive. After a crash or a 502, the next attempt first asks the courier.
     const { trackingId } = await attempt.step('courier', () => bookCourier(order, signal), {
-      abandoned: 'park',
+      atMostOnce: true,
+      notDone: (error) => error instanceof NoVanError,
+      reconcile: async () => {
+        const found = await findBooking(order, signal);
+        return found ? { done: true, result: found } : { done: false };
+      },
+      // Well above the time that this courier takes to list a booking.
+      reconcileAfterSeconds: 15,
     });
 
     // A second mail is harmless. A crash inside this step may send it again.

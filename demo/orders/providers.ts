@@ -1,21 +1,16 @@
 import { once } from 'node:events';
-import { createServer } from 'node:http';
+import { createServer, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
 import { fraction } from '../../testing/draw.ts';
-
-export interface Booking {
-  readonly orderId: string;
-  readonly trackingId: string;
-}
+import { type Booking, Courier, type CourierAnswer, type CourierLedger } from './courier.ts';
 
 export interface Mail extends Booking {
   readonly orderNumber: number;
 }
 
 /** What the courier and the mail service have done. */
-export interface Ledger {
-  readonly bookings: Booking[];
+export interface Ledger extends CourierLedger {
   readonly mails: Mail[];
   refusedMails: number;
 }
@@ -32,14 +27,8 @@ export async function startProviders(
   seed: number,
   onEffect: (provider: 'courier' | 'mail', orderId: string) => void,
 ) {
-  const ledger: Ledger = { bookings: [], mails: [], refusedMails: 0 };
-
-  function book(orderId: string): Booking {
-    const booking = { orderId, trackingId: `T${ledger.bookings.length + 1}` };
-    ledger.bookings.push(booking);
-    onEffect('courier', orderId);
-    return booking;
-  }
+  const courier = new Courier(seed, (orderId) => onEffect('courier', orderId));
+  const ledger: Ledger = Object.assign(courier.ledger, { mails: [], refusedMails: 0 });
 
   function send(mail: Mail): 204 | 503 {
     if (fraction(seed, 'mail', ledger.mails.length + ledger.refusedMails) < refusedShare) {
@@ -51,13 +40,20 @@ export async function startProviders(
     return 204;
   }
 
-  // An idle connection stays open: closing it could cut off a call that no fault hit.
-  const server = createServer({ keepAliveTimeout: 0 }, async (request, response) => {
+  async function answerTo(request: IncomingMessage): Promise<CourierAnswer> {
+    const { pathname, searchParams } = new URL(request.url ?? '', url);
+    if (request.method === 'GET') return courier.find(searchParams.get('orderId') ?? '');
     // The caller may be killed in the middle of its request.
     const body = (await json(request).catch(() => undefined)) as Mail | undefined;
-    if (body === undefined) response.writeHead(400).end();
-    else if (request.url === '/bookings') response.end(JSON.stringify(book(body.orderId)));
-    else response.writeHead(send(body)).end();
+    if (body === undefined) return { status: 400 };
+    return pathname === '/bookings' ? courier.book(body.orderId) : { status: send(body) };
+  }
+
+  // An idle connection stays open: closing it could cut off a call that no fault hit.
+  const server = createServer({ keepAliveTimeout: 0 }, async (request, response) => {
+    const answer = await answerTo(request);
+    if (answer === 'hang-up') response.destroy();
+    else response.writeHead(answer.status).end(JSON.stringify(answer.body));
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;

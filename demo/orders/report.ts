@@ -1,7 +1,6 @@
 import { styleText } from 'node:util';
 import Table from 'cli-table3';
 import { shownDivergences } from '../../cli/terminal/output.ts';
-import type { StepAnswer } from '../../lib/steps/step-answers.ts';
 import type { Ledger } from './providers.ts';
 
 /** What a run left in the database and at the providers, and what was done to it. */
@@ -10,7 +9,7 @@ export interface Shipped extends Ledger {
   readonly rows: readonly { readonly orderId: string; readonly orderNumber: number }[];
   readonly kills: number;
   readonly freezes: number;
-  readonly answers: readonly StepAnswer[];
+  readonly deadLetters: number;
   readonly interruptedMails: readonly string[];
 }
 
@@ -41,7 +40,7 @@ export function divergencesOf(shipped: Shipped): string[] {
 }
 
 export function reportOf(shipped: Shipped): string {
-  const { orderIds, rows, bookings, mails, answers } = shipped;
+  const { orderIds, rows, bookings, mails, lookups } = shipped;
   const divergences = divergencesOf(shipped);
   const table = new Table({ colAligns: ['left', 'right'], style: { head: [], border: [], compact: true } });
   table.push(
@@ -49,8 +48,11 @@ export function reportOf(shipped: Shipped): string {
     ['workers killed', shipped.kills],
     ['workers frozen', shipped.freezes],
     ['mail calls that got 503', shipped.refusedMails],
-    ['parked, answered "booked"', answers.filter(({ status }) => status === 'done').length],
-    ['parked, answered "not booked"', answers.filter(({ status }) => status === 'again').length],
+    ['courier booked, then failed', shipped.failedAfterBooking],
+    ['lookup found the booking', lookups.found],
+    ['lookup lagged behind it', lookups.lagging],
+    ['lookup had none to find', lookups.empty],
+    ['left for a person', shipped.deadLetters],
     ['rows', rows.length],
     ['bookings', bookings.length],
     ['mails', mails.length],

@@ -1,21 +1,18 @@
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ChangeMessageVisibilityBatchCommand } from '@aws-sdk/client-sqs';
 import { instrumented } from '../../cli/chaos/instrumented.ts';
+import { fastBackoff } from '../../cli/local/fast-backoff.ts';
 import { onceEnvironment } from '../../cli/runner/environment.ts';
 import { seededDuplicates } from '../../cli/runner/poller.ts';
 import { startRunner } from '../../cli/runner/runner.ts';
 import { counted } from '../../cli/terminal/output.ts';
 import { step } from '../../cli/terminal/prompts.ts';
 import { sqlInbox } from '../../lib/sql/index.ts';
-import type { StepAnswer } from '../../lib/steps/step-answers.ts';
-import type { Delivery } from '../../testing/aws/events.ts';
-import { type LocalAws, startLocalAws } from '../../testing/aws/local-aws.ts';
+import { startLocalAws } from '../../testing/aws/local-aws.ts';
 import { readQueue, sendAll } from '../../testing/aws/queues.ts';
 import { type OrdersDatabase, query } from './database.ts';
 import { type FaultPlan, Faults } from './faults.ts';
-import { answerAndRedrive, claimTable } from './operator.ts';
 import { startProviders } from './providers.ts';
 import type { Shipped } from './report.ts';
 
@@ -25,6 +22,7 @@ export interface OrdersOptions extends FaultPlan {
   readonly startDatabase: () => Promise<OrdersDatabase>;
 }
 
+const claimTable = 'claims';
 const root = join(import.meta.dirname, '../..');
 
 /** Also the lease and the visibility timeout. Far more than a batch takes, so that only a fault interrupts one. */
@@ -59,23 +57,21 @@ async function ship(shop: Awaited<ReturnType<typeof startShop>>, options: Orders
   }));
 
   await step(
-    `Ship ${counted(orderIds.length, 'order')}, fail a third of the mail calls, and kill ${counted(options.kills, 'worker')}`,
+    `Ship ${counted(orderIds.length, 'order')}, fail courier and mail calls, and kill ${counted(options.kills, 'worker')}`,
     () => sendAll(aws.sqs(), queues.queueUrl, messages).then(() => runner.drained(signal)),
     progress,
   );
 
-  const answers: StepAnswer[] = [];
-  while ((await readQueue(aws.sqs(), queues.deadLetterQueueUrl)).messages > 0) {
-    signal.throwIfAborted();
-    const round = async () => {
-      answers.push(...(await answerAndRedrive(aws, queues.deadLetterQueueUrl, ledger.bookings)));
-      await runner.drained(signal);
-    };
-    await step('Ask the courier about the parked orders, and redrive them', round, progress);
-  }
-
+  const { messages: deadLetters } = await readQueue(aws.sqs(), queues.deadLetterQueueUrl);
   const { rows } = await query(database, 'SELECT order_id "orderId", order_number "orderNumber" FROM orders');
-  return { orderIds, rows, answers, ...ledger, ...faults.done, interruptedMails: faults.interruptedMails };
+  return {
+    orderIds,
+    rows,
+    deadLetters,
+    ...ledger,
+    ...faults.done,
+    interruptedMails: faults.interruptedMails,
+  };
 }
 
 async function startShop(options: OrdersOptions, atEnd: (stop: () => unknown) => void) {
@@ -100,6 +96,8 @@ async function startShop(options: OrdersOptions, atEnd: (stop: () => unknown) =>
 
   const compiled = await mkdtemp(join(tmpdir(), 'sqs-once-orders-'));
   atEnd(() => rm(compiled, { recursive: true, force: true, maxRetries: 5 }));
+  // The handler keeps its default waits of 30 seconds and more. Here a failed message is back after one.
+  const shortenWaits = fastBackoff(aws.sqs(), queues.queueUrl);
   const runner = await startRunner({
     aws,
     queueUrl: queues.queueUrl,
@@ -116,26 +114,10 @@ async function startShop(options: OrdersOptions, atEnd: (stop: () => unknown) =>
     duplicate: seededDuplicates({ probability: 0.1, seed }),
     onEvent(event) {
       faults.hear(event);
-      if (event.type === 'answered') shortenWaits(aws, queues.queueUrl, event.returned);
+      shortenWaits(event);
     },
   });
   atEnd(runner.stop);
   faults.runner = runner;
   return { aws, database, queues, ledger: providers.ledger, faults, runner };
-}
-
-/** The handler keeps its default waits of 30 seconds and more. Here a returned message is back after one second. */
-function shortenWaits(aws: LocalAws, QueueUrl: string, returned: readonly Delivery[]): void {
-  if (returned.length === 0) return;
-  const Entries = returned.map(({ record }, place) => ({
-    Id: String(place),
-    ReceiptHandle: record.receiptHandle,
-    VisibilityTimeout: 1,
-  }));
-  aws
-    .sqs()
-    .send(new ChangeMessageVisibilityBatchCommand({ QueueUrl, Entries }))
-    .catch(() => {
-      // The messages come back after their full wait.
-    });
 }

@@ -77,7 +77,8 @@ describe.concurrent('npm run demo', { timeout: 90_000 }, () => {
     const run = await runDemo('--orders', ...small);
     expect(run.code, run.output).toBe(0);
     expect(['rows', 'bookings', 'workers killed'].map(run.last)).toEqual([60, 60, 1]);
-    expect(run.last('parked, answered "booked"')).toBeGreaterThan(0);
+    expect(run.last('lookup found the booking')).toBeGreaterThan(0);
+    expect(run.last('left for a person')).toBe(0);
     expect(run.left).toEqual([]);
   });
 

@@ -11,7 +11,9 @@ describe.skipIf(isSkipped('postgres')).concurrent('orders on PostgreSQL', { time
     const shipped = await shipOrders({ ...small, withoutSteps: false });
     expect(divergencesOf(shipped)).toEqual([]);
     expect(shipped).toMatchObject({ kills: 3, freezes: 2, rows: { length: 150 }, bookings: { length: 150 } });
-    expect(shipped.answers.map(({ status }) => status)).toContain('done');
+    expect(shipped.deadLetters).toBe(0);
+    expect(shipped.failedAfterBooking).toBeGreaterThan(0);
+    expect(shipped.lookups.found).toBeGreaterThanOrEqual(shipped.failedAfterBooking);
     // A repeated mail without a fault inside its step would be found.
     expect(divergencesOf({ ...shipped, interruptedMails: [] }).join()).toMatch(/mails 2/);
   });

@@ -22,7 +22,7 @@ for (const withoutSteps of [false, true]) {
   console.log(`\n${withoutSteps ? 'Without' : 'With'} steps and inbox, seed ${options.seed}\n`);
   const shipped = await shipOrders({ ...options, withoutSteps, startDatabase: startPostgres });
   console.log(reportOf(shipped));
-  const hasDiverged = divergencesOf(shipped).length > 0;
+  const hasDiverged = divergencesOf(shipped).length > 0 || shipped.deadLetters > 0;
   const hadAllFaults = shipped.kills === options.kills && shipped.freezes === options.freezes;
   if (!hadAllFaults) console.error('The orders ran out before all faults were made; give more --messages.');
   if (hasDiverged !== withoutSteps || !hadAllFaults) process.exitCode = 1;
