@@ -103,6 +103,8 @@ export function asFound({ row, previous }: Claim): Release {
     ...nothing,
     attempts: 0,
     ...found,
+    // The lease is not restored, so the steps keep when it ended.
+    ...(found?.steps && found.leaseEndsAt && { steps: dateUnknownEnds(found, found.leaseEndsAt) }),
   } as Partial<ClaimRow>;
   return { ...changes, status: found?.status === 'parked' ? 'parked' : 'released' };
 }

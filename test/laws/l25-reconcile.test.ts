@@ -1,7 +1,7 @@
 // L25, with reconcile: the provider's "not done" is evidence once its lookup has had time to catch up.
 import { describe, expect, test } from 'vitest';
 import type { ClaimRow } from '../../lib/core/words.ts';
-import { isTransient, type StepOptions } from '../../lib/index.ts';
+import { isTransient, PoisonMessageError, type StepOptions } from '../../lib/index.ts';
 import { answerSteps } from '../../lib/steps/step-answers.ts';
 import { limit, throwing } from '../support/shipping.ts';
 import {
@@ -217,6 +217,25 @@ test('a whole-event handler that is not started has not missed the step', async 
     options: { parse },
   });
   await job.expectShipped('found');
+});
+
+test('a claim that is given back unrun does not restart the wait', async () => {
+  const isSlow = [false, true];
+  const parse = () => (isSlow.shift() ? job.w.clock.wait(9_200) : undefined) as never;
+  const job: ReturnType<typeof shipping> = shipping([], { form: 'whole event', options: { parse } });
+  await job.crash('step-start:van');
+  await job.w.clock.pass(100_000);
+  await job.expectShipped('booked');
+  expect(job.waitsSeconds).toEqual([0]);
+});
+
+test('a handler that gives up on an unknown end is parked as step-unknown', async () => {
+  const options = { atMostOnce: true, reconcile: throwing('asked') };
+  const { deliver, row } = stepJob(({ step }) =>
+    step('van', throwing('oops'), options).catch(throwing(new PoisonMessageError('refunded'))),
+  );
+  await deliver();
+  expect(row()).toMatchObject({ reason: 'step-unknown', lastError: expect.stringContaining('refunded') });
 });
 
 test("a request's row is kept through a crash before its lookup", async () => {

@@ -89,6 +89,15 @@ test('the steps of an earlier attempt are no progress', async () => {
   expect([job.reasons(), numbers]).toEqual([['attempts-exhausted'], [1, 1, 2]]);
 });
 
+test('an attempt that is not counted is still the previous attempt', async () => {
+  const job: StepJob = stepJob(async ({ step, number, previousAttempt }) => {
+    await step('slow', () => job.w.clock.wait(9_600));
+    return step('next', () => [number, previousAttempt !== undefined]);
+  });
+  await job.drain();
+  expect(job.row().result).toBe('[1,true]');
+});
+
 test('the last delivery parks, and a redrive goes on', async () => {
   const job = longJob(6, 900, { sqs: { maxReceiveCount: 2 } }, once);
   await job.drain();
