@@ -5,8 +5,11 @@ import { root } from '../../scripts/docs/pages.ts';
 
 const read = (path: string) => readFileSync(`${root}/${path}`, 'utf8');
 
-test.each(['stripe-webhook', 'update-subscription'])('docs/recipes.md prints %s as it is', (name) => {
-  const path = `handlers/${name}.ts`;
-  const printed = read('docs/recipes.md').split(`// ${path}\n`)[1]?.split('```')[0];
-  expect(printed).toBe(read(path).replace(/'\.\.\/lib\/index\.ts';.*/, "'sqs-once';"));
-});
+test.each(['stripe-webhook', 'update-subscription', 'send-payouts', 'pay-recipient'])(
+  'docs/recipes.md prints %s as it is',
+  (name) => {
+    const path = `handlers/${name}.ts`;
+    const printed = read('docs/recipes.md').split(`// ${path}\n`)[1]?.split('```')[0];
+    expect(printed).toBe(read(path).replace(/'\.\.\/lib\/index\.ts';.*/, "'sqs-once';"));
+  },
+);
