@@ -74,6 +74,8 @@ describe('what the terminal shows', () => {
       { ...failed, name: 'courier', reason: 'step-unknown' },
     ];
     expect(verdictOf(steps)).toBe('mail failed → courier unknown');
+    const found = { ...failed, event: 'step-done', name: 'courier', reason: 'reconciled' } as const;
+    expect(verdictOf([found])).toBe('courier reconciled');
   });
 
   test('includes what the workers print', () => {
