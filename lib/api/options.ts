@@ -73,9 +73,16 @@ interface CommonOptions<Body> {
   readonly leaseSeconds?: number;
   /** How long outcomes are remembered, at least 60. @default the longest path SQS allows with one redrive: 29 days, FIFO 57 */
   readonly retentionSeconds?: number;
-  /** Attempts before a message is parked, 1 to 1,000. @default 5 */
+  /**
+   * Attempts before a message is parked, 1 to 1,000. With it, the default `backoff` ignores the visibility timeout.
+   * @default 5; on a queue with fewer than 15 receives one for each receive, and without a dead-letter queue no limit
+   */
   readonly maxAttempts?: number;
-  /** How failed messages wait; `false` leaves the queue's visibility timeout. @default 30 s, then 90 s, 270 s and so on, up to 15 minutes */
+  /**
+   * How failed messages wait; `false` leaves the queue's visibility timeout.
+   * @default 30 s, then 90 s, 270 s and so on, up to 15 minutes. On a queue with fewer than 15 receives at least its
+   * visibility timeout, and without a dead-letter queue only that
+   */
   readonly backoff?: Backoff | false;
   /** Lets messages wait for a service that is down, without using attempts. @default every error uses an attempt */
   readonly outage?: Outage;

@@ -1,4 +1,5 @@
 import { parentPort, workerData } from 'node:worker_threads';
+import { drawTrials, findHarm } from './no-harm/find-harm.ts';
 import { type Focus, reportOf, search } from './search.ts';
 import { addBatched, type Batched } from './world/batches.ts';
 
@@ -20,9 +21,12 @@ export interface PartDone {
 console.warn = () => {};
 
 const batched: Batched = { claims: 0, outcomes: 0 };
+const part = workerData as Part;
 const found = await search({
-  ...(workerData as Part),
+  ...part,
   onWorld: (history) => addBatched(batched, history.batched),
 });
-const done: PartDone = { report: found === undefined ? undefined : reportOf(found), batched };
+const harm = await findHarm(drawTrials(part.seed, part.path === undefined ? part.worlds : 0));
+const harmReport = harm && `${harm}\nRepeat it with --seed ${part.seed} --worlds ${part.worlds}`;
+const done: PartDone = { report: found === undefined ? harmReport : reportOf(found), batched };
 parentPort?.postMessage(done);

@@ -23,7 +23,9 @@ interface Options {
 const worldsAtATime = 500;
 
 new Command('simulate')
-  .description('Runs whole worlds, each drawn from a seed, and holds every law to every step of them.')
+  .description(
+    'Runs whole worlds, each drawn from a seed, and holds every law to every step of them. As many consumers also run with and without sqs-once.',
+  )
   .option('--worlds <number>', 'worlds to run', numberOption, 1_000)
   .option('--seed <number>', 'repeats a run (default: another each time)', numberOption)
   .option('--path <path>', 'with the seed, the one world of a report')

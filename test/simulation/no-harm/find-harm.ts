@@ -1,0 +1,23 @@
+import * as product from '../engine.ts';
+import type { Engine } from '../world/world.ts';
+import { runTrial } from './run-trial.ts';
+import { drawTrial, type Trial } from './trial.ts';
+
+/** The trials of a seed. */
+export function drawTrials(seed: number, count: number): readonly Trial[] {
+  return Array.from({ length: count }, (_, place) => drawTrial(seed * 1_000 + place));
+}
+
+/** L23: runs each trial with and without sqs-once, and describes the first that ends worse with it. */
+export async function findHarm(
+  trials: readonly Trial[],
+  engine: Engine = product,
+): Promise<string | undefined> {
+  for (const trial of trials) {
+    const without = await runTrial(trial);
+    const withUs = await runTrial(trial, engine);
+    if (withUs.finished < without.finished || withUs.repeats > without.repeats)
+      return `L23 is broken: ${JSON.stringify({ without, withUs, trial }, undefined, 2)}`;
+  }
+  return undefined;
+}
