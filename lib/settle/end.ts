@@ -6,6 +6,7 @@ import { explainFailure, millisUntilReconcile } from './after-steps.ts';
 import { isLastDelivery, oweFollowUps } from './dead-letter.ts';
 import { failOnMisconfiguration, fencedOut, giveBack } from './give-back.ts';
 import { parkMessage, parkReasonOf } from './park.ts';
+import { mustPauseGroup, pauseGroup } from './pause-group.ts';
 import { recordOutcome } from './record.ts';
 import { outcomeOf } from './result.ts';
 import { waitMillis } from './visibility.ts';
@@ -114,6 +115,8 @@ async function retryOrPark(
 
   const reason = parkReasonOf(thrown);
   if (reason !== undefined) return parkMessage(claimed, reason, error);
+  if (blame === 'shared-event' && (await mustPauseGroup(claimed, 'last-delivery', true)))
+    return pauseGroup(claimed, error);
   if (counts && isLast) return parkMessage(claimed, 'attempts-exhausted', error);
   if (await isLastDelivery(claimed)) return parkMessage(claimed, 'last-delivery', error);
   if (afterSeconds !== undefined) {

@@ -55,7 +55,7 @@ test.concurrent.each(['wrapped', 'each'])(
       await runner.stop();
     }
     expect(readFileSync(join(folder, name), 'utf8').trim().split('\n').toSorted()).toEqual(jobs);
-    const rows = await scanTable(aws.dynamo(), table, (item) => item);
-    expect(rows.map(({ status }) => status?.S)).toEqual(jobs.map(() => 'completed'));
+    const statuses = await scanTable(aws.dynamo(), table, (item) => Object(item).status);
+    expect(statuses).toEqual(jobs.map(() => 'completed'));
   },
 );

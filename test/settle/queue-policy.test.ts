@@ -5,7 +5,7 @@ import { PoisonMessageError, RetryLaterError } from '../../lib/core/errors.ts';
 import { waitsForLease } from '../../lib/core/queue-policy.ts';
 import { deadLetterQueueUrl, type FakeSqsOptions } from '../support/fake-sqs.ts';
 import { again, failedIds, fifoRecord, record } from '../support/records.ts';
-import { type World, world } from '../support/rig.ts';
+import { middys, type World, wholeEvent, world } from '../support/rig.ts';
 
 type Options = Partial<ConsumerOptions<never>>;
 
@@ -139,6 +139,19 @@ describe('on the last delivery of a FIFO queue', () => {
       { status: 'released', lastError: expect.stringContaining('down') },
     ]);
     expect(w.sqs.visibility.size).toBe(0);
+  });
+
+  test('without partial responses it is parked, so that finished messages are not moved with it', async () => {
+    const w = queue({ maxReceiveCount: 1 });
+    const deliver = w.consumer(({ key }) => key === 'a2' && fail(), { partialResponses: false });
+    expect(failedIds(await deliver([fifoRecord('a1'), fifoRecord('a2')]))).toEqual([]);
+  });
+
+  test.each(middys)('none is parked if the handler threw for all, under %s', async (_, middy) => {
+    const w = queue({ maxReceiveCount: 1 });
+    const deliver = wholeEvent(middy, w.options({ partialResponses: false }), fail);
+    await expect(deliver([fifoRecord('a1'), fifoRecord('a2')])).rejects.toThrow('down');
+    expect(w.rows().map(({ status }) => status)).toEqual(['released', 'released']);
   });
 
   test('poison, a message with steps, and one under a given maxAttempts are parked', async () => {

@@ -8,12 +8,21 @@ export function drawTrials(seed: number, count: number): readonly Trial[] {
   return Array.from({ length: count }, (_, place) => drawTrial(seed * 1_000 + place));
 }
 
+/** The end of docs/fifo.md's "Few receives": the group cannot pause, so more of it meets the outage. */
+function isStatedException({ setting, form, fault }: Trial): boolean {
+  const failsSingly = form === 'consumeOnce' || (form === 'middleware' && setting.answer !== 'throws');
+  return (
+    setting.fifo && setting.batchSize > 1 && !setting.partialResponses && failsSingly && 'seconds' in fault
+  );
+}
+
 /** L23: runs each trial with and without sqs-once, and describes the first that ends worse with it. */
 export async function findHarm(
   trials: readonly Trial[],
   engine: Engine = product,
 ): Promise<string | undefined> {
   for (const trial of trials) {
+    if (isStatedException(trial)) continue;
     const without = await runTrial(trial);
     const withUs = await runTrial(trial, engine);
     if (withUs.finished < without.finished || withUs.repeats > without.repeats)
