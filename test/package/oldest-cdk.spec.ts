@@ -33,7 +33,7 @@ test('the app of the manual compiles, bundles and synthesizes', async () => {
     'node',
     'app.ts',
   ]);
-  await shop.run('node', ['app.ts'], { CDK_OUTDIR: 'cdk.out' });
+  await shop.run('node', ['app.ts'], { CDK_OUTDIR: 'cdk.out', CDK_DOCKER: 'false' });
   expect(await readFile(file('cdk.out/Shop.template.json'), 'utf8')).toContain('"Runtime": "nodejs24.x"');
 });
 
