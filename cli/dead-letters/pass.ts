@@ -93,6 +93,8 @@ export async function startPass(sqs: SQSClient, queue: DeadLetterQueue, options:
     VisibilityTimeout: holdSeconds,
     WaitTimeSeconds: waitSeconds,
     MessageSystemAttributeNames: [...systemAttributes],
+    // An old SDK drops the newer parameter.
+    AttributeNames: ['All'],
     MessageAttributeNames: ['All'],
   });
 

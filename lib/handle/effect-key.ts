@@ -44,7 +44,7 @@ export function ensureEffectKeyAlive(
   if (ageMillis < lifetimeSeconds * 1_000) return;
   const age = durationInWords(Math.floor(ageMillis / 1_000));
   throw new EffectKeyExpiredError(
-    `the effect ${JSON.stringify(name)} was first tried ${age} ago and its provider remembers keys for ${durationInWords(lifetimeSeconds)}: tried again, it may happen twice. Look up at the provider whether it happened; if so, drop the message, if not, redrive it with new effects`,
+    `the effect ${JSON.stringify(name)} was first tried ${age} ago and its provider remembers keys for ${durationInWords(lifetimeSeconds)}: tried again, it may happen twice. Look up at the provider whether it happened; if so, give its step's result with --step-done or drop the message; if not, redrive it with new effects`,
     { scope },
   );
 }
