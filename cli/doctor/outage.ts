@@ -24,9 +24,12 @@ export function survivedOutage(facts: Facts): SurvivedOutage | undefined {
   const { fifo, retentionSeconds, redrive } = queue;
   const variables = variablesOf(facts.function) ?? {};
   const claimSeconds = Number(variables.SQS_ONCE_RETENTION_SECONDS) || retentionSeconds;
+  const hasFewReceives = redrive !== undefined && setsOwnPolicy(redrive.maxReceiveCount);
+  const queueSeconds =
+    hasFewReceives && givenAttempts(variables) === undefined ? queue.visibilityTimeoutSeconds : 0;
   const millis = survivedOutageMillis({
     maxMillis: defaultOutageSeconds * 1_000,
-    minWaitMillis: defaultBackoff.minSeconds * 1_000,
+    minWaitMillis: Math.max(defaultBackoff.minSeconds, queueSeconds) * 1_000,
     factor: defaultBackoff.factor,
     retentionMillis: Math.min(retentionSeconds, claimSeconds) * 1_000,
     maxAttempts: givenAttempts(variables) ?? defaults.maxAttempts,

@@ -322,7 +322,7 @@ test('an exported SQS_ONCE_TABLE counts where neither --table nor the function n
 test.each([
   [50, '345600', '12 hours with the option outage, 10 minutes without'],
   [50, '3600', '54 minutes with the option outage, 10 minutes without'],
-  [3, '345600', '3 minutes with the option outage, 6 minutes without'],
+  [3, '345600', '18 minutes with the option outage, 6 minutes without'],
 ])('%s receives and a retention of %s s survive an outage of %s', async (receives, retention, said) => {
   const facts = await factsOf((d) => {
     d.maxReceiveCount = receives;
