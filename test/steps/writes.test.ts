@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { readSteps } from '../../lib/core/steps.ts';
-import { awsError } from '../support/faulty-table.ts';
+import { hang } from '../support/faulty-table.ts';
 import { throwing } from '../support/shipping.ts';
 import { ignore, namesOf, type StepJob, stepJob } from '../support/step-forms.ts';
 
@@ -34,7 +34,7 @@ test.each([false, true])('steps side by side share their writes, with atMostOnce
   expect(many.bytes / few.bytes).toBeLessThan(15);
 });
 
-test('no work starts on a shared write that failed', async () => {
+test('no work starts on a shared write that failed, and time is left for the release', async () => {
   const started: string[] = [];
   const job: StepJob = stepJob(({ step }) =>
     namesOf(3).map(async (name, place) => {
@@ -42,8 +42,8 @@ test('no work starts on a shared write that failed', async () => {
       await step(name, () => started.push(name), { atMostOnce: true });
     }),
   );
-  job.w.faults.intercept(({ purpose, make }) =>
-    purpose === 'recordSteps' ? make().finally(throwing(awsError('TimeoutError'))) : make(),
+  job.w.faults.intercept(({ purpose, make, signal }) =>
+    purpose === 'recordSteps' ? make().finally(() => hang(signal)) : make(),
   );
   await job.deliver();
   expect([started, job.steps(), job.row().status]).toEqual([[], [], 'released']);

@@ -1,6 +1,7 @@
 import type { Attempt } from '../../lib/api/attempt.ts';
 import type { ConsumerOptions } from '../../lib/api/options.ts';
 import { attemptFor } from '../../lib/consumer/whole-event/attempt-for.ts';
+import { wrapHandler } from '../../lib/consumer/whole-event/wrap-handler.ts';
 import { readSteps } from '../../lib/core/steps.ts';
 import type { ClaimRow } from '../../lib/core/words.ts';
 import type { SqsRecord } from '../../lib/message/record.ts';
@@ -10,7 +11,13 @@ import { keyed, receiver } from './receiver-rig.ts';
 import { again, failedIds, record } from './records.ts';
 import { type Deliver, type Middy, middys, type WorldOptions, wholeEvent, world } from './rig.ts';
 
-export const queueForms = ['consumeOnce', 'eachMessage', 'whole event', 'failure list'] as const;
+export const queueForms = [
+  'consumeOnce',
+  'eachMessage',
+  'whole event',
+  'failure list',
+  'wrapHandler',
+] as const;
 export const requestForms = ['receiveOnce', 'eachRequest'] as const;
 export const forms = [...queueForms, ...requestForms];
 
@@ -41,12 +48,18 @@ export function stepJob(handler: (attempt: Attempt) => unknown, setup: Setup = {
         try {
           await handler(attemptFor(one));
         } catch (error) {
-          if (form === 'whole event') throw error;
+          if (form !== 'failure list') throw error;
           batchItemFailures.push({ itemIdentifier: one.messageId });
         }
       }
       return { batchItemFailures };
     };
+    if (form === 'wrapHandler') {
+      const lambda = wrapHandler(w.options(all), (event: { Records: SqsRecord[] }, _: unknown) =>
+        handleEvent(event),
+      );
+      return (records, context) => lambda({ Records: [...records] }, context);
+    }
     return wholeEvent(new Map(middys).get('Middy 7') as Middy, w.options(all), handleEvent, setup.engine);
   }
 
