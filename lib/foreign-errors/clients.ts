@@ -113,8 +113,9 @@ const clients: readonly Client[] = Object.values<Client>({
     // A full pool shares P2028 with mistakes in the use of a transaction.
     unavailable:
       /^(P(1001|1002|2024|2037)|TooManyConnections)$|Unable to start a transaction in the given time|^pool timeout: /,
+    // The arguments are sought only near the start, so that a long message takes linear time.
     quotes:
-      /(?<=` invocation)(:| in)\n[^{]*\{.*\n(?=\n)|(?<=Invalid value for argument `\w+`:).*(?= Expected)/gs,
+      /(?<=^.{0,300}` invocation)(:| in)\n[^{]*\{.*\n(?=\n)|(?<=Invalid value for argument `\w+`:).*?(?= Expected|$)/gs,
   },
   ioredis: {
     broken: /^(Connection is closed\.|Command timed out|Reached the max retries per request limit)/,
