@@ -83,7 +83,7 @@ describe('the lifetime of an effect key', () => {
     const late = () => alive({ nowMillis: 1_000_000 + 93_600_500 });
     expect(late).toThrow(
       'the effect "capture" was first tried 1 day 2 hours ago and its provider remembers keys for 1 day: tried again, it may ' +
-        'happen twice. Look up at the provider whether it happened; if so, drop the message, if not, redrive it with new effects',
+        "happen twice. Look up at the provider whether it happened; if so, give its step's result with --step-done or drop the message; if not, redrive it with new effects",
     );
     expect(late).toThrow(expect.objectContaining({ scope: 'capture-payment' }));
   });
