@@ -26,8 +26,8 @@ const takingAll = { holdSeconds: 10, receivers: 1 };
 /** A search passes over thousands, and holds them until it ends. */
 const searching = { holdSeconds: 30, receivers: 16 };
 
-/** Messages in the air at a time. */
-const concurrency = 10;
+/** Messages in the air at a time. Together with the receives of a search they fit the SDK's 50 connections. */
+const concurrency = 30;
 
 /**
  * Brings back what lies in a dead-letter queue when it begins, each message once: it is sent to its source with its mark, then deleted. Killed between the two it

@@ -1,4 +1,4 @@
-// npm run build && node test/e2e/dead-letters/answers.ts [exported] [answered] [bytes]
+// npm run build && node test/e2e/dead-letters/answers.ts [exported] [answered] [bytes, up to 100000]
 // Exports dead letters and answers for some from a file, behind the strict SQS and in a heap of 128 MB. Then it answers
 // for as many again, with a kill half-way. A real consumer runs meanwhile, and every step is counted.
 import assert from 'node:assert/strict';
