@@ -30,11 +30,14 @@ try {
     page.on('console', (message) => console.log(message.text()));
     page.on('pageerror', (error) => console.log(error));
     await page.emulateMediaFeatures([{ name: 'prefers-color-scheme', value: scheme }]);
-    await page.setViewport({ width: 1_100, height: 820, deviceScaleFactor: 1.5 });
+    await page.setViewport({ width: 1_100, height: 1_090, deviceScaleFactor: 1.5 });
     await page.goto(server.link);
     await page.waitForSelector('.summary button:enabled');
+    await page.locator('[aria-label="A-1760: result as JSON"]').fill('{"trackingId":"T-4711"}');
+    for (const key of ['A-1761', 'A-1762']) await page.locator(`[aria-label="${key}: not done"]`).click();
     await take(page, scheme);
     await page.setViewport({ width: 390, height: 844, deviceScaleFactor: 1.5 });
+    await page.evaluate("document.querySelector('.group:has(table)').scrollIntoView({ block: 'center' })");
     await take(page, `phone-${scheme}`);
     await page.setViewport({ width: 1_100, height: 820, deviceScaleFactor: 1.5 });
     await page.locator('.group summary').click();

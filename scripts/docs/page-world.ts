@@ -1,5 +1,6 @@
 // A bad night, made up: what the pictures in docs/dead-letter-page.md show.
 import { ReceiveMessageCommand, type SQSClient } from '@aws-sdk/client-sqs';
+import { stepUnknownError } from '../../lib/core/steps.ts';
 import { onceAttributeName, readOnceAttribute } from '../../lib/message/once-attribute.ts';
 import { type Parked, park } from '../../test/cli/dead-letters/page/letters.ts';
 import type { LocalAws } from '../../testing/aws/local-aws.ts';
@@ -22,6 +23,18 @@ const away: readonly Parked[] = Array.from({ length: 46 }, (_, place) => ({
 
 const letters: readonly Parked[] = [
   ...away,
+  ...Array.from(
+    { length: 6 },
+    (_, place): Parked => ({
+      key: `A-${1_760 + place}`,
+      body: order(1_760 + place),
+      reason: 'step-unknown',
+      error: String(stepUnknownError(['courier'])),
+      attempts: 1,
+      ageMillis: 44 * minute,
+      steps: [{ name: 'courier', status: 'started', at: Date.now() - 45 * minute }],
+    }),
+  ),
   ...['XAU', 'XXX', 'ZZZ'].map(
     (currency, place): Parked => ({
       key: `A-${1_800 + place}`,

@@ -1,12 +1,16 @@
 // The page in a real browser, over a real queue, a real table and a consumer: from the alarm to an empty queue.
 
+import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { ReceiveMessageCommand } from '@aws-sdk/client-sqs';
 import type { Browser, BrowserContext, Page } from 'puppeteer-core';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { openPage, type PageOptions } from '../../cli/dead-letters/page/page.ts';
 import { countsOf } from '../../cli/dead-letters/queue.ts';
+import type { Attempt } from '../../lib/api/attempt.ts';
 import { PoisonMessageError } from '../../lib/core/errors.ts';
 import { dynamoClaims } from '../../lib/store/dynamo.ts';
 import { type LocalAws, startLocalAws } from '../../testing/aws/local-aws.ts';
@@ -21,6 +25,7 @@ describe.skipIf(chromium === undefined)(`the dead-letter page${whyNot}`, { timeo
   let aws: LocalAws;
   let table: string;
   let browser: Browser;
+  let downloads: string;
   const ended = new AbortController();
   const closing = new Set<() => Promise<unknown>>();
 
@@ -28,12 +33,14 @@ describe.skipIf(chromium === undefined)(`the dead-letter page${whyNot}`, { timeo
     aws = await startLocalAws();
     table = await aws.createClaimTable();
     browser = await startBrowser();
+    downloads = await mkdtemp(join(tmpdir(), 'sqs-once-downloads-'));
   }, 60_000);
   afterAll(async () => {
     ended.abort();
     for (const close of closing) await close();
     await browser.close();
     await aws.stop();
+    await rm(downloads, { recursive: true });
   });
 
   interface Opened {
@@ -64,7 +71,9 @@ describe.skipIf(chromium === undefined)(`the dead-letter page${whyNot}`, { timeo
       ...options,
     });
     closing.add(server.close);
-    const context = await browser.createBrowserContext();
+    const context = await browser.createBrowserContext({
+      downloadBehavior: { policy: 'allow', downloadPath: downloads },
+    });
     const page = await context.newPage();
     page.setDefaultTimeout(20_000);
     const complaints: string[] = [];
@@ -128,6 +137,95 @@ describe.skipIf(chromium === undefined)(`the dead-letter page${whyNot}`, { timeo
     await shows(page, '1 sent back.');
     await road.drain();
     expect(effects).toEqual(['save', 'courier', 'mail T1']);
+  });
+
+  describe('with several messages that wait for one step', () => {
+    const field = (page: Page, label: string) => page.locator(`[aria-label="${label}"]`);
+
+    async function openTable(count: number, options: RoadOptions) {
+      const road = await openRoad(aws, table, options);
+      for (let place = 1; place <= count; place += 1)
+        await road.send(`order-${place}`, { group: `g${place}` });
+      await road.drain();
+      const opened = await open([], {}, { queue: road.deadLetters });
+      await opened.page.locator('.key').wait();
+      const keys = await opened.page.$$eval('.key', (buttons) => buttons.map((button) => button.textContent));
+      return { ...opened, road, keys };
+    }
+
+    test('redrives each with its own answer, and leaves the unanswered', async () => {
+      const { work, effects } = shipping({ timeouts: 3 });
+      const { road, page, keys } = await openTable(3, { work });
+      await shows(page, 'Step courier may or may not be done');
+      await press(page, 'Redrive the answered…');
+      await shows(page, 'First mark a message');
+      await field(page, `${keys[0]}: result as JSON`).fill('T1');
+      await field(page, `${keys[1]}: not done`).click();
+      await press(page, 'Redrive 2 of 3…');
+      await shows(page, `${keys[0]}: the result of step courier is not JSON`);
+      await press(page, 'Close');
+      await field(page, `${keys[0]}: result as JSON`).fill('{"trackingId":"T1"}');
+      await press(page, 'Redrive 2 of 3…');
+      await shows(page, '1 step marked as not done will run again.');
+      await press(page, 'Redrive');
+      await shows(page, '2 sent back.');
+      await road.drain();
+      expect(effects.slice(6).toSorted()).toEqual(['courier', 'mail T1', 'mail T4']);
+      expect(await road.row(String(keys[2]))).toMatchObject({ status: 'parked' });
+      expect(await road.left()).toBe(1);
+    });
+
+    test('marks the rest at once, warns of FIFO order, and keeps no answer for the next parking', async () => {
+      const { work, effects } = shipping({ timeouts: 5 });
+      const { road, page, keys } = await openTable(3, { work, fifo: true });
+      await field(page, `${keys[0]}: result as JSON`).fill('{"trackingId":"T1"}');
+      await field(page, 'Not done: all without an answer').click();
+      await press(page, 'Redrive 3 of 3…');
+      await shows(page, 'comes after the newer messages of its group');
+      const stop = road.consume();
+      await press(page, 'Redrive');
+      await shows(page, '2 messages failed again and came back.');
+      await stop();
+      await shows(page, 'Redrive the answered…');
+      expect(effects.slice(6).toSorted()).toEqual(['courier', 'courier', 'mail T1']);
+    });
+
+    test('redrives steps that can be reconciled without an answer', async () => {
+      const book = vi.fn(() => Promise.reject<void>(new Error('cut off')));
+      const reconcile = () => ({ done: true, result: undefined }) as const;
+      const work = (attempt: Attempt) => attempt.step('courier', book, { atMostOnce: true, reconcile });
+      const { road, page } = await openTable(2, { work, maxReceiveCount: 1 });
+      await press(page, 'Redrive 2 of 2…');
+      await shows(page, 'For 2 steps without an answer');
+      await press(page, 'Redrive');
+      await shows(page, '2 sent back.');
+      await road.drain();
+      expect(road.completed).toHaveLength(2);
+      expect(book).toHaveBeenCalledTimes(2);
+    });
+
+    test('exports them, fits a narrow window, and names no flag', async () => {
+      const { road, page, keys, complaints } = await openTable(2, shipping({ timeouts: 2 }));
+      await page.setViewport({ width: 360, height: 740 });
+      await press(page, 'Export');
+      await shows(page, 'Exported 2 messages, with bodies.');
+      const text = await vi.waitFor(
+        () => readFile(join(downloads, `${road.deadLetters.name}.jsonl`), 'utf8'),
+        20_000,
+      );
+      const lines = text
+        .trimEnd()
+        .split('\n')
+        .map((line) => JSON.parse(line));
+      expect(new Set(lines.map(({ key }) => key))).toEqual(new Set(keys));
+      expect(lines[0]).toMatchObject({ unknownSteps: ['courier'], body: expect.stringContaining('order-') });
+      expect(await road.left()).toBe(2);
+      expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(360);
+      await page.locator('.key').click();
+      await shows(page, 'What happened');
+      expect(await page.evaluate('document.body.innerText')).not.toMatch(/--[a-z]/);
+      expect(complaints).toEqual([]);
+    });
   });
 
   test('names the message that it asks about, keeps the digits of its body, and wraps a long step name', async () => {

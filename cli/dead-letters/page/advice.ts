@@ -28,7 +28,7 @@ const advice: Readonly<Record<Reason, Advice>> = {
   },
   'step-unknown': {
     title: 'A step may or may not be done',
-    text: 'Ask the provider whether the work was done. Then open the message, give that answer and redrive it.',
+    text: 'Ask the provider whether the work was done. Then redrive with that answer: a step that was not done runs again.',
   },
   'limit-exceeded': {
     title: 'Your code went past a fixed limit',
@@ -60,7 +60,7 @@ const advice: Readonly<Record<Reason, Advice>> = {
   },
   'effect-key-expired': {
     title: 'The provider may repeat the work',
-    text: 'Your provider no longer remembers the first call. Check with the provider: if the work was done, delete the message, otherwise redrive it with new effect keys.',
+    text: 'Your provider no longer remembers the first call. Check with the provider: if the work was not done, redrive with new effect keys. If it was, answer for its step with the command sqs-once dlq redrive, or delete the message if nothing else is left to do.',
   },
   'transaction-impossible': {
     title: 'DynamoDB rejects the transaction',
@@ -76,7 +76,7 @@ const advice: Readonly<Record<Reason, Advice>> = {
   },
   'dead-lettered': {
     title: 'SQS gave up on it',
-    text: 'It was delivered too often without a result. Usually the function was throttled, timed out or crashed. Check it with: npx sqs-once doctor --queue NAME. Then redrive.',
+    text: 'It was delivered too often without a result. Usually the function was throttled, timed out or crashed. The command sqs-once doctor checks its settings. Fix the cause, then redrive.',
   },
 };
 

@@ -1,24 +1,28 @@
 import type { DynamoDBClient } from '@aws-sdk/client-dynamodb';
 import type { SQSClient } from '@aws-sdk/client-sqs';
+import type { ClaimRow } from '../../../lib/core/words.ts';
 import { isNamed } from '../../../lib/foreign-errors/thrown.ts';
 import type { ClaimStore } from '../../../lib/store/port.ts';
 import { pageAssets } from '../../pages/assets.ts';
 import { claimFacts, claimWord } from '../claim-facts.ts';
 import { release, releaseConsequence } from '../claim-release.ts';
 import { type ClaimNow, claimReader, readingTogether, readOrUnknown, standing } from '../claims.ts';
-import { firstMessageIdOf, reasonOf } from '../dead-letter.ts';
+import { firstMessageIdOf, parkingOf, reasonOf } from '../dead-letter.ts';
 import { errorOf, letterFacts } from '../dead-letter-view.ts';
 import { look } from '../look.ts';
 import type { DeadLetterQueue } from '../queue.ts';
 import { stepResults } from '../steps.ts';
 import { adviceFor } from './advice.ts';
-import { type PageServer, startPageServer } from './server.ts';
+import { exportCards } from './export.ts';
+import { chosenOf } from './preview.ts';
+import { type PageServer, startPageServer, type WriteLine } from './server.ts';
 import { startSession } from './session.ts';
 import { parseAnswers } from './step-questions.ts';
 import { findStuck, sizeOf } from './stuck.ts';
-import type { Card } from './survey.ts';
+import { type Card, labelOf } from './survey.ts';
 import { timelineOf } from './timeline.ts';
-import type { Actions, Line, Message, Requests } from './told.ts';
+import type { Actions, Choice, Exported, Line, Message, Requests } from './told.ts';
+import { withoutFlags, withoutStepFlags } from './without-flags.ts';
 import { openWorkshop } from './work.ts';
 
 export interface PageOptions {
@@ -35,7 +39,7 @@ export interface PageOptions {
 export async function openPage(options: PageOptions): Promise<PageServer> {
   const { queue, claims } = options;
   const table = claims?.store.tableName;
-  const reader = (attributes?: typeof standing) =>
+  const reader = (attributes?: readonly (keyof ClaimRow)[]) =>
     claimReader(
       claims && table !== undefined
         ? readingTogether(claims.client, table, claims.store, attributes)
@@ -48,12 +52,18 @@ export async function openPage(options: PageOptions): Promise<PageServer> {
     store: claims?.store,
     onChange: () => session.tell(),
   });
-  const session = startSession({ ...options, readStanding: reader(standing), table }, workshop);
+  const session = startSession({ ...options, readStanding: reader([...standing, 'steps']), table }, workshop);
 
   function cardOf(id: string): Card {
     const card = session.cards().find(({ letter }) => letter.messageId === id);
     if (card === undefined) throw new Error('this message is not in the queue any more');
     return card;
+  }
+
+  function exportChosen(choice: Choice, write: WriteLine): Promise<Exported> {
+    if (workshop.isBusy()) throw new Error('messages can be exported when the action has finished');
+    const cards = chosenOf(session.cards(), choice);
+    return session.alone((signal) => exportCards({ ...options, readClaim, signal }, cards, write));
   }
 
   const requests: Requests = {
@@ -102,13 +112,13 @@ export async function openPage(options: PageOptions): Promise<PageServer> {
       if (claims === undefined || row?.fence !== fence)
         throw new Error('the claim has changed meanwhile; look again');
       const after = await release(claims.store, row, next, parseAnswers(answers));
-      return { text: releaseConsequence(row, after, next) };
+      return { text: withoutFlags(releaseConsequence(row, after, next)) };
     },
   };
   const server = await startPageServer({
     title: `Dead letters of ${queue.name}`,
     assets: await pageAssets('dead-letter-page'),
-    answers: { ...requests, ...(options.readOnly ? refused(actions) : actions) },
+    answers: { ...requests, export: exportChosen, ...(options.readOnly ? refused(actions) : actions) },
     events: session.watch,
   });
   return {
@@ -122,9 +132,7 @@ export async function openPage(options: PageOptions): Promise<PageServer> {
 
 function refused(actions: Actions): Readonly<Record<string, () => never>> {
   const refuse = () => {
-    throw new Error(
-      'this page is read-only: start npx sqs-once dlq open without --read-only to change something',
-    );
+    throw new Error('this page was started read-only, so it cannot change anything');
   };
   return Object.fromEntries(Object.keys(actions).map((name) => [name, refuse]));
 }
@@ -140,12 +148,12 @@ function explainDenial(cause: unknown): never {
 function tableOf(claims: PageOptions['claims']): [client: DynamoDBClient, tableName: string] {
   const tableName = claims?.store.tableName;
   if (claims === undefined || tableName === undefined) {
-    throw new Error('no claim table is named; start the command with --table, or set SQS_ONCE_TABLE');
+    throw new Error('no claim table is named; set SQS_ONCE_TABLE and start the command again');
   }
   return [claims.client, tableName];
 }
 
-function lineOf({ letter, attempts, claim }: Card): Line {
+function lineOf({ letter, attempts, claim, questions, name }: Card): Line {
   const key = letter.once?.key;
   return {
     id: letter.messageId,
@@ -154,12 +162,17 @@ function lineOf({ letter, attempts, claim }: Card): Line {
     error: errorOf(letter),
     attempts,
     claim,
+    label: labelOf(letter),
+    scope: letter.once?.scope,
+    parking: `${parkingOf(letter)?.parkId ?? letter.messageId} ${name.status === 'unknown' ? '' : name.rowKey}`,
+    questions,
   };
 }
 
 function messageOf({ letter, bytes }: Card, claim: ClaimNow): Message {
   const nowMillis = Date.now();
-  const row = claim.status === 'found' ? claim.row : undefined;
+  const row =
+    claim.status === 'found' ? { ...claim.row, lastError: withoutStepFlags(claim.row.lastError) } : undefined;
   const reason = reasonOf(letter);
   return {
     ...{ id: letter.messageId, reason, ...adviceFor(reason), error: errorOf(letter), bytes },

@@ -6,8 +6,11 @@ import { json } from 'node:stream/consumers';
 import { toError } from '../../../lib/foreign-errors/thrown.ts';
 import type { PageAssets } from '../../pages/bundle-page.ts';
 
+/** Sends a line ahead of the answer, and resolves when it has left. Rejects once the browser is gone. */
+export type WriteLine = (line: string) => Promise<void>;
+
 /** What answers the page's requests, by name. */
-export type Answers = Readonly<Record<string, (input: never) => unknown>>;
+export type Answers = Readonly<Record<string, (input: never, write: WriteLine) => unknown>>;
 
 export interface ServerOptions {
   readonly title: string;
@@ -99,7 +102,7 @@ export async function startPageServer(options: ServerOptions): Promise<PageServe
       return refuse(response, 415, 'the content type is not application/json');
     }
     try {
-      const answered = await options.answers[name]?.((await json(request)) as never);
+      const answered = await options.answers[name]?.((await json(request)) as never, lineWriter(response));
       send(response, 'application/json', JSON.stringify(answered ?? {}));
     } catch (error) {
       // A parser quotes what it could not read, and that may be a body.
@@ -165,8 +168,23 @@ function isSame(given: string, wanted: string): boolean {
 }
 
 function send(response: ServerResponse, type: string, text: string, status = 200): void {
-  response.writeHead(status, { ...headers, 'content-type': `${type}; charset=utf-8` });
+  begin(response, type, status);
   response.end(text);
+}
+
+function begin(response: ServerResponse, type: string, status = 200): void {
+  if (response.headersSent) return;
+  response.writeHead(status, { ...headers, 'content-type': `${type}; charset=utf-8` });
+}
+
+function lineWriter(response: ServerResponse): WriteLine {
+  // The callback of a write may never be called once the connection is gone.
+  const closed = new Promise((resolve) => response.once('close', resolve));
+  return async (line) => {
+    if (response.destroyed) throw new Error('the page was closed');
+    begin(response, 'application/jsonl');
+    await Promise.race([closed, new Promise((resolve) => response.write(line, resolve))]);
+  };
 }
 
 function refuse(response: ServerResponse, status: number, why: string): void {

@@ -12,7 +12,7 @@ import type { Workshop } from './work.ts';
 export interface SessionOptions {
   readonly sqs: SQSClient;
   readonly queue: DeadLetterQueue;
-  /** Reads as much of a claim as tells whether the work is done. */
+  /** Reads as much of a claim as tells whether the work is done, and which steps wait. */
   readonly readStanding: ReadClaim;
   readonly table: string | undefined;
   readonly scope: string | undefined;

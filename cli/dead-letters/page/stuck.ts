@@ -4,6 +4,7 @@ import { type ClaimRow, letGoReason } from '../../../lib/core/words.ts';
 import { itemToRow } from '../../../lib/store/row.ts';
 import { questionsOf } from './step-questions.ts';
 import type { Stuck, TableSize } from './told.ts';
+import { withoutStepFlags } from './without-flags.ts';
 
 /** Reading 4 kB takes half a unit where the newest state does not matter. */
 const bytesOfUnit = 8_192;
@@ -65,10 +66,10 @@ export function stuckOf(row: ClaimRow, nowMillis: number): Stuck | undefined {
   const questions = questionsOf(row, nowMillis);
   const found = (text: string, sinceMillis: number | undefined, isHeld = false): Stuck => ({
     ...{ rowKey: row.claim, fence: row.fence, scope, key, text, sinceMillis, isHeld },
-    error: row.lastError,
+    error: withoutStepFlags(row.lastError),
     questions,
   });
-  if (questions.length > 0 && row.status !== 'parked') {
+  if (questions.some(({ isOptional }) => !isOptional) && row.status !== 'parked') {
     return found(
       'It cannot continue until you answer for a step.',
       row.settledAt ?? row.claimedAt,

@@ -5,7 +5,10 @@ import { type DeadLetter, reasonOf } from '../dead-letter.ts';
 import { errorOf } from '../dead-letter-view.ts';
 import { keepsIdentity } from '../redriven-message.ts';
 import { adviceFor } from './advice.ts';
-import type { Group, Histogram } from './told.ts';
+import { stepAdvice, stepPattern } from './step-groups.ts';
+import { questionsOf } from './step-questions.ts';
+import type { Group, Histogram, StepQuestion } from './told.ts';
+import { withoutStepFlags } from './without-flags.ts';
 
 /** What is kept of a dead letter: all that is known of it, but not its content. */
 export interface Card {
@@ -18,31 +21,48 @@ export interface Card {
   readonly isDone: boolean;
   readonly keepsIdentity: boolean;
   readonly bytes: number;
+  readonly questions: readonly StepQuestion[];
   /** Id of the group it belongs to. */
   readonly group: string;
 }
 
 /** A message as it is known before its claim is read. */
 export function cardOf(letter: DeadLetter, name: ClaimName): Card {
+  const kept = withoutContent(letter);
   return {
-    letter: withoutContent(letter),
+    letter: kept,
     name,
     claim: 'unknown',
     attempts: letter.once?.attempts,
     isDone: false,
     keepsIdentity: keepsIdentity(letter),
     bytes: Buffer.byteLength(letter.body),
-    group: hash('sha256', `${reasonOf(letter)}\n${errorPattern(errorOf(letter) ?? '')}`, 'hex').slice(0, 12),
+    questions: [],
+    group: groupIdOf(kept, []),
   };
 }
 
 export function withClaim(card: Card, claim: ClaimNow = { status: 'unknown' }, nowMillis: number): Card {
+  const questions = claim.status === 'found' ? questionsOf(claim.row, nowMillis) : [];
   return {
     ...card,
+    questions,
+    group: groupIdOf(card.letter, questions),
     claim: claimWord(claim, nowMillis),
     attempts: card.attempts ?? (claim.status === 'found' ? claim.row.attempts : undefined),
     isDone: planFor(card.name, claim).action === 'drop',
   };
+}
+
+function groupIdOf(letter: DeadLetter, questions: readonly StepQuestion[]): string {
+  const pattern =
+    stepPattern({ letter, questions }) ?? `${reasonOf(letter)}\n${errorPattern(errorOf(letter) ?? '')}`;
+  return hash('sha256', pattern, 'hex').slice(0, 12);
+}
+
+/** The name by which a person knows a message. */
+export function labelOf({ once, messageId }: DeadLetter): string {
+  return once?.key ?? messageId;
 }
 
 const longestText = 300;
@@ -73,7 +93,9 @@ function withoutContent(letter: DeadLetter): DeadLetter {
     ),
     once: once && {
       ...shortenedTexts(once),
-      ...(once.error === undefined ? {} : { error: shortenedTexts(once.error) }),
+      ...(once.error === undefined
+        ? {}
+        : { error: shortenedTexts({ ...once.error, message: withoutStepFlags(once.error.message) }) }),
     },
   };
 }
@@ -99,9 +121,11 @@ export function groupsOf(cards: readonly Card[]): readonly Group[] {
         error: errorOf(letter),
         count: members.length,
         done: members.filter(({ isDone }) => isDone).length,
+        waiting: members.filter(({ questions }) => questions.length > 0).length,
         oldestMillis: least(times),
         newestMillis: most(times),
         ...adviceFor(reason),
+        ...stepAdvice(members),
       };
     })
     .toSorted((one, other) => other.count - one.count || other.newestMillis - one.newestMillis);

@@ -65,7 +65,7 @@ export interface Look {
   readonly error?: string;
 }
 
-/** Messages that are there for the same reason and the same kind of error. */
+/** Messages that are there for the same reason and the same kind of error, or that wait for the same step. */
 export interface Group {
   readonly id: string;
   readonly reason: string;
@@ -74,6 +74,8 @@ export interface Group {
   readonly count: number;
   /** So many of them have work that was done after all. */
   readonly done: number;
+  /** So many of them have a step that a person can answer for. */
+  readonly waiting: number;
   readonly oldestMillis: number;
   readonly newestMillis: number;
   /** The reason in plain words. */
@@ -100,6 +102,12 @@ export interface Line {
   readonly error: string | undefined;
   readonly attempts: number | undefined;
   readonly claim: string;
+  /** Its key, or else its id. */
+  readonly label: string;
+  readonly scope: string | undefined;
+  /** What an answer belongs to. Copies of one message have the same. */
+  readonly parking: string;
+  readonly questions: readonly StepQuestion[];
 }
 
 /** Everything about one message but its content. */
@@ -139,6 +147,8 @@ export interface Choice {
   readonly messages?: readonly string[];
   readonly group?: string;
   readonly one?: boolean;
+  /** From the table of a step, by message id. */
+  readonly answers?: Readonly<Record<string, readonly TypedAnswer[]>>;
 }
 
 /** What an action will do, before it does it. */
@@ -156,21 +166,23 @@ export interface Preview {
   /** What cannot be redriven, and why. */
   readonly refused: readonly Reason[];
   readonly notes: readonly string[];
-  /** To be answered first. Only a single message has them. */
+  /** To be answered first. Only a single message that was chosen without answers has them. */
   readonly questions: readonly StepQuestion[];
 }
 
-/** A step that needs a person's answer. */
+/** A step that a person can answer for. */
 export interface StepQuestion {
   readonly name: string;
   /** It is known to be done, and only its result is missing. */
   readonly isDone: boolean;
+  /** Without an answer, the handler asks the provider. */
+  readonly isOptional: boolean;
 }
 
 export interface TypedAnswer {
   readonly name: string;
   readonly status: 'done' | 'again';
-  /** As it was typed. */
+  /** As it was typed. Absent for a step that returns nothing. */
   readonly result?: string;
 }
 
@@ -194,11 +206,18 @@ export interface Requests {
   /** Of a group, the newest first. */
   lines(input: { readonly group: string; readonly count: number }): { readonly lines: readonly Line[] };
   message(input: { readonly id: string }): Promise<Message>;
-  /** The body and the results of steps, which no other request returns. */
+  /** Only this request and the export return a body. */
   body(input: { readonly id: string }): Promise<Content>;
   /** How much it takes to look for stuck claims. */
   tableSize(input: Nothing): Promise<TableSize>;
   stuck(input: Nothing): Promise<{ readonly claims: readonly Stuck[]; readonly isAll: boolean }>;
+}
+
+/** The request `export` takes a {@link Choice}. It answers with the lines of the file, and then this as its last line. */
+export interface Exported {
+  readonly count: number;
+  /** What the file lacks, in sentences. */
+  readonly gaps: readonly string[];
 }
 
 /** What changes something. With `--read-only` each is refused. */

@@ -8,10 +8,11 @@ import { firstMessageIdOf } from '../dead-letter.ts';
 import { drop } from '../drop.ts';
 import type { DeadLetterQueue } from '../queue.ts';
 import { type Redriven, redrive } from '../redrive.ts';
-import { chosenOf, previewOf, reasonsOf } from './preview.ts';
+import { type AnswersById, answersOf, chosenOf, previewOf, reasonsOf } from './preview.ts';
 import { parseAnswers } from './step-questions.ts';
 import type { Card } from './survey.ts';
 import type { Action, Choice, Preview, Start, Work } from './told.ts';
+import { withoutFlags } from './without-flags.ts';
 
 export interface WorkshopOptions {
   readonly sqs: SQSClient;
@@ -40,7 +41,11 @@ export interface Workshop {
   told(cards: readonly Card[]): Work | undefined;
 }
 
-type Ordered = Preview & { readonly cards: readonly Card[]; readonly known: ReadonlySet<string> };
+type Ordered = Preview & {
+  readonly cards: readonly Card[];
+  readonly known: ReadonlySet<string>;
+  readonly answersById: AnswersById | undefined;
+};
 
 export function openWorkshop(options: WorkshopOptions): Workshop {
   const { sqs, queue, readClaim, store, scope, onChange } = options;
@@ -58,7 +63,7 @@ export function openWorkshop(options: WorkshopOptions): Workshop {
   function tally(outcome: Redriven): void {
     if (state === undefined) return;
     const { letter, plan, status, error } = outcome;
-    if (status === 'failed') failures.push(error?.message ?? 'it failed');
+    if (status === 'failed') failures.push(withoutFlags(error?.message ?? 'it failed'));
     else if (plan.action === 'drop') state = { ...state, deleted: state.deleted + 1 };
     else {
       state = { ...state, sent: state.sent + 1 };
@@ -71,7 +76,7 @@ export function openWorkshop(options: WorkshopOptions): Workshop {
   }
 
   async function carryOut(
-    { cards, action, count }: Ordered,
+    { cards, action, count, answersById }: Ordered,
     start: Start,
     answers: readonly StepAnswer[],
     signal: AbortSignal,
@@ -90,6 +95,7 @@ export function openWorkshop(options: WorkshopOptions): Workshop {
         },
       });
       failures = [...end.failures.values()];
+      if (end.error !== undefined) throw end.error;
       return;
     }
     await redrive({
@@ -98,7 +104,7 @@ export function openWorkshop(options: WorkshopOptions): Workshop {
       ratePerSecond: start.ratePerSecond,
       effects: start.newEffects ? Date.now() : undefined,
       correctedBody: action === 'correct' ? start.body : undefined,
-      steps: store && { store, answersFor: () => answers },
+      steps: store && { store, answersFor: ({ messageId }) => answersById?.get(messageId) ?? answers },
       onOutcome: tally,
     });
   }
@@ -106,8 +112,14 @@ export function openWorkshop(options: WorkshopOptions): Workshop {
   return {
     async preview(cards, choice, action) {
       const chosen = chosenOf(cards, choice);
-      const preview = { id: randomUUID(), ...(await previewOf(options, chosen, action)) };
-      ordered = { ...preview, cards: chosen, known: new Set(cards.map(({ letter }) => letter.messageId)) };
+      const answersById = answersOf(chosen, choice);
+      const preview = { id: randomUUID(), ...(await previewOf(options, chosen, action, answersById)) };
+      ordered = {
+        ...preview,
+        answersById,
+        cards: chosen,
+        known: new Set(cards.map(({ letter }) => letter.messageId)),
+      };
       return preview;
     },
     prepare(start) {
@@ -120,7 +132,10 @@ export function openWorkshop(options: WorkshopOptions): Workshop {
         throw new Error('there is no corrected body');
       if (state?.status === 'running') throw new Error('another action is still running');
       const answers = parseAnswers(start.answers);
-      if (answers.length !== order.questions.length)
+      const due = order.questions.filter(
+        ({ name, isOptional }) => !isOptional || answers.some((one) => one.name === name),
+      );
+      if (answers.length !== due.length)
         throw new Error('give one answer for each step that the preview asks about');
       ordered = undefined;
       stopping = new AbortController();

@@ -30,6 +30,12 @@ export function ActionDialog({
       <Trouble text={error} />
       {preview?.subject !== undefined && <h3>{preview.subject}</h3>}
       {preview === undefined && error === undefined && <p>Checking what will happen…</p>}
+      {preview !== undefined && queue.fifo && preview.targets.length > 0 && (
+        <p class="notice bad">
+          This is a FIFO queue. A redriven message comes after the newer messages of its group, so check that
+          it cannot undo their work.
+        </p>
+      )}
       {preview !== undefined && action === 'redrive' && <Redrive preview={preview} reason={reason} />}
       {preview !== undefined && action === 'drop' && <Drop preview={preview} queue={queue.name} />}
       {preview !== undefined && action === 'correct' && (

@@ -37,12 +37,12 @@ export function App() {
         {groups.length > 0 && <Chart histogram={histogram} />}
         {queue.table === undefined && groups.length > 0 && (
           <p class="notice">
-            Without a claim table nobody can tell which work was done meanwhile. Start the command with
-            --table, or set SQS_ONCE_TABLE.
+            Without a claim table nobody can tell which work was done meanwhile. Set SQS_ONCE_TABLE and start
+            the command again.
           </p>
         )}
         {groups.map((group) => (
-          <GroupCard key={group.id} group={group} isReadOnly={queue.readOnly} />
+          <GroupCard key={group.id} group={group} queue={queue} />
         ))}
         {groupCount > groups.length && (
           <p class="notice">{number(groupCount - groups.length)} smaller groups are not shown yet.</p>

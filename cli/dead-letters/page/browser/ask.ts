@@ -1,4 +1,4 @@
-import type { Actions, Requests } from '../told.ts';
+import type { Actions, Choice, Exported, Requests } from '../told.ts';
 
 type Answers = Requests & Actions;
 
@@ -7,6 +7,20 @@ export async function ask<Name extends keyof Answers>(
   name: Name,
   input: Parameters<Answers[Name]>[0],
 ): Promise<Awaited<ReturnType<Answers[Name]>>> {
+  return (await post(name, input)).json();
+}
+
+/** Far more than the last line of an export has. */
+const tailBytes = 65_536;
+
+/** The file can be too large for a string, so only its end is read here. */
+export async function askForExport(choice: Choice): Promise<Exported & { readonly file: Blob }> {
+  const all = await (await post('export', choice)).blob();
+  const lastLine = (await all.slice(-tailBytes).text()).split('\n').at(-1) ?? '';
+  return { ...JSON.parse(lastLine), file: all.slice(0, all.size - new Blob([lastLine]).size, all.type) };
+}
+
+async function post(name: string, input: object): Promise<Response> {
   const response = await fetch(`/${name}`, {
     method: 'POST',
     headers: { 'content-type': 'application/json' },
@@ -15,7 +29,7 @@ export async function ask<Name extends keyof Answers>(
     throw new Error('sqs-once does not answer any more. Start it again in the terminal.');
   });
   if (!response.ok) throw new Error(await response.text());
-  return response.json();
+  return response;
 }
 
 /** The same where the page shows the effect by itself, and also says when nobody answers any more. */

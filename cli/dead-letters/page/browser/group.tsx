@@ -1,14 +1,19 @@
 import { type Dispatch, type StateUpdater, useEffect, useState } from 'preact/hooks';
-import type { Action, Choice, Group, Line } from '../told.ts';
-import { ask } from './ask.ts';
-import { Trouble, useShow } from './dialog.tsx';
+import type { Action, Choice, Group, Told } from '../told.ts';
+import { useShow } from './dialog.tsx';
+import { ExportButton } from './export.tsx';
+import { StepTable } from './step-table.tsx';
+import { useLines } from './use-lines.tsx';
 import { ago, counted, moment, number } from './words.ts';
 
+interface GroupProps {
+  readonly group: Group;
+  readonly queue: Told['queue'];
+}
+
 /** Messages with one cause: what it means, what to do, and the means to do it. */
-export function GroupCard({ group, isReadOnly }: { readonly group: Group; readonly isReadOnly: boolean }) {
+export function GroupCard({ group, queue }: GroupProps) {
   const { id, count, done, reason, error, title, text, oldestMillis, newestMillis } = group;
-  const [isOpen, setOpen] = useState(false);
-  const [chosen, setChosen] = useState<ReadonlySet<string>>(new Set());
   return (
     <section class="group" aria-labelledby={`title-${id}`}>
       <p class="count">{number(count)}</p>
@@ -33,37 +38,56 @@ export function GroupCard({ group, isReadOnly }: { readonly group: Group; readon
             </span>
           )}
         </p>
-        {!isReadOnly && <Buttons group={group} chosen={chosen} />}
-        <details onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
-          <summary>{count === 1 ? 'Show the message' : `Show the ${number(count)} messages`}</summary>
-          {isOpen && <Lines group={group} chosen={isReadOnly ? undefined : chosen} choose={setChosen} />}
-        </details>
+        <Messages group={group} queue={queue} />
       </div>
     </section>
   );
 }
 
-function Buttons({ group, chosen }: { readonly group: Group; readonly chosen: ReadonlySet<string> }) {
+/** A group's messages and its buttons. */
+function Messages({ group, queue }: GroupProps) {
   const show = useShow();
-  const { id, count, reason } = group;
+  const { id, count, reason, waiting } = group;
+  const { readOnly } = queue;
+  const [isOpen, setOpen] = useState(false);
+  const [chosen, setChosen] = useState<ReadonlySet<string>>(new Set());
+  // A single message is asked about when it is redriven.
+  const hasTable = waiting > 0 && count > 1 && !readOnly;
   const act = (action: Action, choice: Choice) => () => show({ type: 'action', action, choice, reason });
-  const isSome = chosen.size > 0;
+  const isSome = chosen.size > 0 && !hasTable;
   const choice: Choice = isSome ? { messages: [...chosen] } : { group: id };
   const which = isSome ? ` ${number(chosen.size)} selected` : count === 1 ? '' : ` all ${number(count)}`;
-  return (
-    <p class="buttons">
-      <button type="button" onClick={act('redrive', choice)}>
-        Redrive{which}…
-      </button>
-      {!isSome && count > 1 && (
-        <button type="button" class="quiet" onClick={act('redrive', { group: id, one: true })}>
-          Try one first…
+  const deleteAndExport = (
+    <>
+      {!readOnly && (
+        <button type="button" class="quiet danger" onClick={act('drop', choice)}>
+          Delete{which}…
         </button>
       )}
-      <button type="button" class="quiet danger" onClick={act('drop', choice)}>
-        Delete{which}…
-      </button>
-    </p>
+      <ExportButton choice={choice} queue={queue.name} />
+    </>
+  );
+  if (hasTable) return <StepTable group={group}>{deleteAndExport}</StepTable>;
+  return (
+    <>
+      <p class="buttons">
+        {!readOnly && (
+          <button type="button" onClick={act('redrive', choice)}>
+            Redrive{which}…
+          </button>
+        )}
+        {!readOnly && !isSome && count > 1 && (
+          <button type="button" class="quiet" onClick={act('redrive', { group: id, one: true })}>
+            Try one first…
+          </button>
+        )}
+        {deleteAndExport}
+      </p>
+      <details onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
+        <summary>{count === 1 ? 'Show the message' : `Show the ${number(count)} messages`}</summary>
+        {isOpen && <Lines group={group} chosen={readOnly ? undefined : chosen} choose={setChosen} />}
+      </details>
+    </>
   );
 }
 
@@ -76,23 +100,14 @@ interface LinesProps {
 
 const linesAtOnce = 50;
 
-function Lines({ group: { id, count, newestMillis }, chosen, choose }: LinesProps) {
+function Lines({ group, chosen, choose }: LinesProps) {
   const show = useShow();
-  const [lines, setLines] = useState<readonly Line[]>([]);
-  const [error, setError] = useState<string>();
-  const read = async (most: number) => {
-    try {
-      const answer = await ask('lines', { group: id, count: most });
-      const here = new Set(answer.lines.map((line) => line.id));
-      setLines(answer.lines);
-      // What is gone cannot stay chosen.
-      choose((before) => new Set([...before].filter((message) => here.has(message))));
-    } catch (thrown) {
-      setError((thrown as Error).message);
-    }
-  };
-  // Messages may come all the time: the list stays as long as it is, and what was chosen stays chosen.
-  useEffect(() => void read(Math.max(linesAtOnce, lines.length)), [id, count, newestMillis]);
+  const { lines, footer } = useLines(group, linesAtOnce);
+  // Messages may come all the time. What was chosen stays chosen, unless it is gone.
+  useEffect(() => {
+    if (lines !== undefined)
+      choose((before) => new Set(lines.map(({ id }) => id).filter((id) => before.has(id))));
+  }, [lines]);
   const toggle = (message: string) => {
     const next = new Set(chosen);
     if (!next.delete(message)) next.add(message);
@@ -100,9 +115,8 @@ function Lines({ group: { id, count, newestMillis }, chosen, choose }: LinesProp
   };
   return (
     <>
-      <Trouble text={error} />
       <ul class="lines">
-        {lines.map((line) => (
+        {lines?.map((line) => (
           <li key={line.id}>
             {chosen !== undefined && (
               <input
@@ -125,11 +139,7 @@ function Lines({ group: { id, count, newestMillis }, chosen, choose }: LinesProp
           </li>
         ))}
       </ul>
-      {lines.length < count && (
-        <button type="button" class="quiet" onClick={() => read(lines.length + linesAtOnce)}>
-          Show more
-        </button>
-      )}
+      {footer}
     </>
   );
 }

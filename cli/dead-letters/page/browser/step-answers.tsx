@@ -12,7 +12,8 @@ export function useStepAnswers(questions: readonly StepQuestion[]) {
       onAnswer={(answer) => setGiven((before) => new Map(before).set(question.name, answer))}
     />
   ));
-  return { fields, answers: [...given.values()], isAnswered: given.size === questions.length };
+  const isAnswered = questions.every(({ name, isOptional }) => isOptional || given.has(name));
+  return { fields, answers: [...given.values()], isAnswered };
 }
 
 interface QuestionProps {
@@ -21,7 +22,7 @@ interface QuestionProps {
   readonly onAnswer: (answer: TypedAnswer) => void;
 }
 
-function Question({ question: { name, isDone }, answer, onAnswer }: QuestionProps) {
+function Question({ question: { name, isDone, isOptional }, answer, onAnswer }: QuestionProps) {
   const id = useId();
   const choice = (status: TypedAnswer['status'], text: string) => (
     <label>
@@ -44,7 +45,12 @@ function Question({ question: { name, isDone }, answer, onAnswer }: QuestionProp
         <p>This step is done, but its result could not be stored.</p>
       ) : (
         <>
-          <p>This step started, and its end is unknown. Ask the provider what happened.</p>
+          <p>
+            This step started, and its end is unknown.{' '}
+            {isOptional
+              ? 'If you give no answer, your handler asks the provider again.'
+              : 'Ask the provider what happened.'}
+          </p>
           {choice('again', 'It was not done. Run it again.')}
           {choice('done', 'It was done. Do not run it again.')}
         </>

@@ -2,6 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { BatchWriteItemCommand } from '@aws-sdk/client-dynamodb';
 import { SendMessageBatchCommand } from '@aws-sdk/client-sqs';
+import type { StepRecord } from '../../../../lib/core/steps.ts';
 import type { ClaimRow } from '../../../../lib/core/words.ts';
 import { rowKey } from '../../../../lib/message/key.ts';
 import {
@@ -23,6 +24,7 @@ export interface Parked {
   readonly ageMillis: number;
   /** What became of its work since. @default 'parked' */
   readonly claim?: 'parked' | 'completed';
+  readonly steps?: readonly StepRecord[];
 }
 
 export interface Place {
@@ -59,6 +61,7 @@ export async function park(
       ...{ expiresAt: Math.ceil(nowMillis / 1_000) + 2_500_000, firstClaimedAt: parkedAt - 94_200 },
       ...{ claimedAt: parkedAt - 800, settledAt: parkedAt, messageId, fingerprint: 'v1:another' },
       ...(claim === 'parked' ? { reason, parkId, parkedAt, parkSent: true, lastError: error } : {}),
+      ...(story.steps && { steps: JSON.stringify(story.steps), stepsVersion: 1 }),
     };
   };
   for (let start = 0; start < stories.length; start += 250) {
