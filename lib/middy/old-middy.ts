@@ -8,18 +8,23 @@ function oldMiddyError(): Error {
   );
 }
 
+/** @throws ConfigurationError under Middy 1, whose request has Lambda's callback */
+export function refuseMiddy1(request: object): void {
+  if ('callback' in request && !('internal' in request)) throw oldMiddyError();
+}
+
 /**
  * A value for `request.response` before the handler. Middy 6 and 7 overwrite it. Middy 2 to 5 skip the handler and
  * return it, and then it rejects.
  *
  * @param release ends what was claimed, as if the handler had returned this rejected promise
- * @throws ConfigurationError under Middy 1, whose request has Lambda's callback
+ * @throws ConfigurationError under Middy 1
  */
 export function refusalOfOldMiddy(
   request: object,
   release: (failure: Promise<never>) => readonly unknown[],
 ): object | undefined {
-  if ('callback' in request && !('internal' in request)) throw oldMiddyError();
+  refuseMiddy1(request);
   // Middy 7's `internal` has no prototype, and a request that a test wrote has none at all.
   if (Reflect.get(request, 'internal')?.constructor === undefined) return undefined;
 

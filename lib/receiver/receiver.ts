@@ -3,6 +3,7 @@ import { ConfigurationError } from '../core/errors.ts';
 import { toError } from '../foreign-errors/thrown.ts';
 import type { InvocationContext } from '../invocation/deadline.ts';
 import { EventHandover, requireFunction } from '../middy/event-handover.ts';
+import { refuseMiddy1 } from '../middy/old-middy.ts';
 import { guardResponse, isTimeoutOfMiddy, type MiddlewareRequest } from '../middy/response-guard.ts';
 import { stackOf } from '../observe/log.ts';
 import { eachRequest, type RunRequest, replyBy } from './each-request.ts';
@@ -206,6 +207,7 @@ function wholeRequests<Body>(settings: ReceiverSettings<Body>) {
   const underway = new WeakMap<MiddlewareRequest, (response: unknown, failed: boolean) => Promise<unknown>>();
 
   async function before(request: MiddlewareRequest): Promise<LambdaResponse | undefined> {
+    refuseMiddy1(request);
     // It would meet its own claim in flight, and record its own 409 as what the handler answered.
     if (underway.has(request)) {
       throw new ConfigurationError('this idempotentReceiver is used twice for one handler; use it once');
@@ -249,6 +251,8 @@ function wholeRequests<Body>(settings: ReceiverSettings<Body>) {
   }
 
   async function after(request: MiddlewareRequest, failed = false): Promise<void> {
+    // Middy 1 takes an error as handled unless its hook throws too.
+    refuseMiddy1(request);
     const response = await underway.get(request)?.(request.response, failed);
     if (response !== undefined) request.response = response;
   }
