@@ -1,3 +1,4 @@
+import { isNamed } from '../../../lib/foreign-errors/thrown.ts';
 import type { Run } from '../facts.ts';
 import { isProviderDown } from '../world/outage.ts';
 import type { LawIn } from './law.ts';
@@ -11,7 +12,9 @@ export const healthyWorkRunsOnce: LawIn = ({ plan, facts }, accuse) => {
 
   const isOnLastDelivery = ({ delivery }: Run) =>
     Number(delivery.record.attributes.ApproximateReceiveCount) >= plan.maxReceiveCount;
-  const isExcused = (run: Run) => isProviderDown(run.error) || isOnLastDelivery(run);
+  // A step that must not repeat never starts in the last second, and the next run skips the steps before it.
+  const isContinued = (run: Run) => isNamed(run.caught ?? run.error, 'NoTimeForStepError');
+  const isExcused = (run: Run) => isContinued(run) || isProviderDown(run.error) || isOnLastDelivery(run);
   return {
     runStarted({ work, messageId }) {
       // Under `with-commit` nothing stops a second delivery while the first one runs.

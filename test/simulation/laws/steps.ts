@@ -15,6 +15,8 @@ export const recordedStepsAreDone: LawIn = ({ facts }, accuse) => {
   const knownOf = new Map<Work, Known>();
 
   function remember({ work, after }: RowChange): void {
+    // A claim for another payload that is given back restores the steps of the first.
+    if (facts.letters.get(after.messageId ?? '')?.payload !== knownOf.get(work)?.payload) return;
     for (const { name, status } of readSteps(after))
       if (status === 'done') knownOf.get(work)?.recorded.add(name);
   }
