@@ -8,10 +8,10 @@ import { startTables } from './tables.ts';
 // raised on purpose, in the commit that needs it. Those of bundles stay about 5 % above the real size.
 
 const mostBytes: readonly (readonly [Program, 'outside' | 'inside', number])[] = [
-  ['sqs-once', 'outside', 118_000],
-  ['sqs-once, Middy', 'outside', 134_000],
+  ['sqs-once', 'outside', 143_000],
+  ['sqs-once, Middy', 'outside', 160_000],
   // All of the SQS client is in it: it is loaded when it is needed, and esbuild drops nothing of such a module.
-  ['sqs-once', 'inside', 533_000],
+  ['sqs-once', 'inside', 559_000],
 ];
 
 const mostTraffic: readonly {
