@@ -6,7 +6,7 @@ import { errorText } from '../../cli/terminal/output.ts';
 import { startShop } from './shop.ts';
 
 // npm run demo:webhook: a shop behind node:http with a real table and a real queue, to be asked with curl.
-// docs/webhooks-demo.md has the commands. A script of the repository and no command of the package.
+// demo/webhook/README.md has the commands. A script of the repository and no command of the package.
 
 const program = new Command('demo:webhook')
   .description('Serves a shop whose orders are created once per Idempotency-Key, until Ctrl-C.')
@@ -17,7 +17,7 @@ const program = new Command('demo:webhook')
     console.log(
       `  curl -i 127.0.0.1:${shop.port}/orders -H 'x-tenant: ann' -H 'idempotency-key: order-1' -d '{"sku":"cup"}'\n`,
     );
-    console.log('once more, and then what docs/webhooks-demo.md has. Ctrl-C closes it.\n');
+    console.log('once more, and then what demo/webhook/README.md has. Ctrl-C closes it.\n');
     await Promise.race([once(process, 'SIGINT'), once(process, 'SIGTERM')]);
     await shop.stop();
   });

@@ -46,16 +46,11 @@ const plan: readonly Entry[] = [
   ['', /^npx cdk deploy/, needsAws],
   ['', /^aws lambda /, needsAws],
   ['', 'npx cdk synth', { ci: 'npx cdk synth' }],
-  [
-    '',
-    /^npx cdk synth --app/,
-    { not: 'is for an app of the reader’s; npm run test:deploy deploys such a one' },
-  ],
   ['', /^npm (init|pack|install (\.\/sqs-once|git\+file))/, quickstart],
   ['', /^npm (publish|version|deprecate|audit)/, releases],
   ['RELEASING.md', /^(npm install|npx) sqs-once/, releases],
   ['', /^npm (install|i) /, { not: 'installs other packages into the reader’s project' }],
-  ['docs/webhooks-demo.md', /./, { test: 'test/e2e/webhook-docs.test.ts' }],
+  ['demo/webhook/README.md', /./, { test: 'test/e2e/webhook-docs.test.ts' }],
 
   ['README.md', /^npx sqs-once (local|dlq) /, quickstart],
   ['docs/operations.md', /^npx sqs-once doctor /, { test: 'test/deploy/local.ts' }],
@@ -63,9 +58,8 @@ const plan: readonly Entry[] = [
   ['', /^(npx )?sqs-once dlq open /, { here: 'parked', also: '--no-open', until: /Ctrl-C/ }],
   ['', /^(npx )?sqs-once (dlq|claims) /, { here: 'parked' }],
   ['', /^npx sqs-once window /, { here: 'parked' }],
-  ['docs/chaos.md', 'npx sqs-once chaos', { here: 'project', also: '--messages 20 --duplicate 0.2' }],
   [
-    'docs/chaos.md',
+    'docs/local.md',
     /^npx sqs-once chaos --report/,
     { here: 'project', also: '--messages 20 --kill-worker-mid-handler 1' },
   ],

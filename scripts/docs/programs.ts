@@ -76,7 +76,7 @@ function programOf({ code, line, path }: Block, names: Names): string {
   const [head = ''] = /^(?:import [\s\S]*?;\n+)*/.exec(code) ?? [];
   const body = code.slice(head.length);
   // Excerpts of a construct are written as if inside its constructor.
-  const isInConstruct = /\bthis\b/.test(body) && !/\bclass\b/.test(body);
+  const isInConstruct = /\bthis\b/.test(body) && !/\bclass\b|^export /m.test(body);
   if (!isInConstruct) return `${added}${padding}${code}\nexport {};\n`;
   const found = around.filter((name) => !new RegExp(`const ${name}\\b`).test(body));
   const opening = `(function (this: import('constructs').Construct, { ${found.join(', ')} }: Around) {`;

@@ -16,6 +16,10 @@ const foreign: readonly string[] = [
   'keyPrefix',
   'responseHook',
   'useLocalCache',
+  // Stripe's, Jest's and Terraform's.
+  'past_due',
+  'ts-jest',
+  'source_code_hash',
   // MySQL's.
   'wait_timeout',
   // AWS's.

@@ -1,4 +1,4 @@
-// docs/webhooks-demo.md shows what really happens: its commands are run against the demo, in order, and answer with
+// demo/webhook/README.md shows what really happens: its commands are run against the demo, in order, and answer with
 // the lines that stand there.
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -14,7 +14,7 @@ interface Step {
   readonly expected: readonly string[];
 }
 
-const page = readFileSync(join(import.meta.dirname, '../../docs/webhooks-demo.md'), 'utf8');
+const page = readFileSync(join(import.meta.dirname, '../../demo/webhook/README.md'), 'utf8');
 
 /** The commands of the page's consoles, each with the lines below it. */
 const steps: readonly Step[] = [...page.matchAll(/^```console\n(.*?)^```$/gms)].flatMap(([, block = '']) =>
@@ -60,7 +60,7 @@ function says(expected: string): RegExp {
   return new RegExp(`^${pattern.replaceAll('…', '.*')}$`, 'i');
 }
 
-test.skipIf(!hasCurl)('every console of docs/webhooks-demo.md', { timeout: 90_000 }, async () => {
+test.skipIf(!hasCurl)('every console of demo/webhook/README.md', { timeout: 90_000 }, async () => {
   expect(steps.length).toBeGreaterThan(30);
   const outputs = await run();
   expect(outputs).toHaveLength(steps.length);

@@ -1,4 +1,4 @@
-// The messages and the check of a user's own chaos run, as docs/chaos.md describes them.
+// The messages and the check of a user's own chaos run, as docs/local.md describes them.
 import { GetItemCommand } from '@aws-sdk/client-dynamodb';
 import type { Check } from '../../../cli/chaos/messages.ts';
 import type { Shipment } from './shipments.ts';
