@@ -188,7 +188,7 @@ function introduction(
   const group = isFifoArn(pair.queueArn) ? ' --message-group-id local' : '';
   return [
     `${bold('queue')}              ${pair.queueUrl}`,
-    `${bold('dead-letter queue')}  ${pair.deadLetterQueueUrl}`,
+    `${bold('dead-letter queue')}  ${pair.deadLetterQueueUrl ?? 'none in the template: failed messages stay in the queue'}`,
     `${bold('claim table')}        ${tableName}`,
     ...(unknown.length > 0
       ? [`${bold('not set')}            ${visible(unknown.join(', '))}: their values exist only on AWS`]
@@ -207,7 +207,9 @@ function introduction(
     '',
     ...settings,
     `  aws sqs send-message --region $AWS_REGION --endpoint-url $AWS_ENDPOINT_URL_SQS --queue-url ${pair.queueUrl} --message-body '{}'${group}`,
-    `  npx sqs-once dlq open ${pair.deadLetterQueueUrl.split('/').at(-1)}`,
+    ...(pair.deadLetterQueueUrl
+      ? [`  npx sqs-once dlq open ${pair.deadLetterQueueUrl.split('/').at(-1)}`]
+      : []),
     '',
     'Press Ctrl-C to stop.',
     '',

@@ -17,7 +17,11 @@ export interface Place {
 }
 
 /** @throws Error for --group on a standard queue */
-export function placeOf(aws: LocalAws, { queueUrl, queueArn }: QueuePair, group: string | undefined): Place {
+export function placeOf(
+  aws: LocalAws,
+  { queueUrl, queueArn }: Pick<QueuePair, 'queueUrl' | 'queueArn'>,
+  group: string | undefined,
+): Place {
   const fifo = isFifoArn(queueArn);
   if (group !== undefined && !fifo)
     throw new Error('--group is for FIFO queues; give --fifo, or leave it out');

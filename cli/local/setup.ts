@@ -12,18 +12,20 @@ import { consumerOf, handlerOf } from './template/consumer.ts';
 import { environmentOf } from './template/environment.ts';
 import { leftOutOf } from './template/left-out.ts';
 import { readTemplate } from './template/read.ts';
-import { seedStack } from './template/seed.ts';
+import { type SeededQueue, seedStack } from './template/seed.ts';
 import { isTrue, listOf, type Resource, redriveOf, textOf } from './template/template.ts';
 
 /** The queue, table and settings a consumer runs with. */
 export interface LocalSetup {
   readonly handler: string;
-  readonly pair: QueuePair;
+  /** A template's queue may have no dead-letter queue. */
+  readonly pair: Pick<QueuePair, 'queueUrl' | 'queueArn'> & Partial<QueuePair>;
   readonly tableName: string;
   readonly timeoutSeconds: number;
   readonly batchSize: number;
   readonly batchingWindowSeconds: number;
   readonly reportBatchItemFailures: boolean;
+  /** Infinite without a dead-letter queue. */
   readonly maxReceiveCount: number;
   readonly env: Readonly<Record<string, string>>;
   /** Environment variables whose values exist only on AWS. */
@@ -97,11 +99,8 @@ async function setupOfTemplate(aws: LocalAws, file: string, options: LocalOption
   });
   const stack = await seedStack(aws, template);
   const { target, maxReceiveCount } = redriveOf(template, queue);
-  const source = stack.queues.get(queue.id);
+  const source = stack.queues.get(queue.id) as SeededQueue;
   const deadLetters = stack.queues.get(target?.id ?? '');
-  if (source === undefined || deadLetters === undefined) {
-    throw new Error(`the queue ${queue.id} has no dead-letter queue in the template; give it one`);
-  }
   const { env, unknown } = environmentOf(fn, stack);
   const tableName = unknown.includes('SQS_ONCE_TABLE') ? options.table : env.SQS_ONCE_TABLE;
   // The claim table may be in another stack. --more-table may create it too.
@@ -115,8 +114,7 @@ async function setupOfTemplate(aws: LocalAws, file: string, options: LocalOption
     pair: {
       queueUrl: source.url,
       queueArn: source.arn,
-      deadLetterQueueUrl: deadLetters.url,
-      deadLetterQueueArn: deadLetters.arn,
+      ...(deadLetters && { deadLetterQueueUrl: deadLetters.url, deadLetterQueueArn: deadLetters.arn }),
     },
     tableName: tableName ?? 'none: SQS_ONCE_TABLE is not set',
     timeoutSeconds: options.timeout ?? numberOf(fn, 'Timeout', 3),
@@ -125,7 +123,7 @@ async function setupOfTemplate(aws: LocalAws, file: string, options: LocalOption
     reportBatchItemFailures: listOf(mapping.properties.FunctionResponseTypes).includes(
       'ReportBatchItemFailures',
     ),
-    maxReceiveCount,
+    maxReceiveCount: deadLetters ? maxReceiveCount : Number.POSITIVE_INFINITY,
     env: {
       ...env,
       ...(tableName && { SQS_ONCE_TABLE: tableName }),
