@@ -61,15 +61,13 @@ async function receive(ids: readonly string[], maxReceiveCount = 3) {
     queue.queueUrl,
     ids.map((id) => ({ MessageBody: JSON.stringify({ id }) })),
   );
-  const { Messages = [] } = await aws
-    .sqs()
-    .send(
-      new ReceiveMessageCommand({
-        QueueUrl: queue.queueUrl,
-        MaxNumberOfMessages: 10,
-        MessageSystemAttributeNames: ['All'],
-      }),
-    );
+  const { Messages = [] } = await aws.sqs().send(
+    new ReceiveMessageCommand({
+      QueueUrl: queue.queueUrl,
+      MaxNumberOfMessages: 10,
+      MessageSystemAttributeNames: ['All'],
+    }),
+  );
   return { ...queue, event: { Records: Messages.map((message) => toSqsRecord(message, queue.queueArn)) } };
 }
 

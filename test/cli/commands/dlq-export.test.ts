@@ -28,16 +28,14 @@ test('--send makes the same message of an exported line', async () => {
     signature: { DataType: 'Binary', BinaryValue: Uint8Array.of(0, 255, 10) },
   };
   const road = await openRoad(aws, table, { ...shipping(), key: 'A-17', fifo: true });
-  await aws
-    .sqs()
-    .send(
-      new SendMessageCommand({
-        QueueUrl: road.queueUrl,
-        MessageBody: body,
-        MessageAttributes,
-        MessageGroupId: 'ann',
-      }),
-    );
+  await aws.sqs().send(
+    new SendMessageCommand({
+      QueueUrl: road.queueUrl,
+      MessageBody: body,
+      MessageAttributes,
+      MessageGroupId: 'ann',
+    }),
+  );
   const [sent] = (await road.deliver()).records;
   const { code, out } = await dlq(['export', road.deadLetters.name]);
   expect(parseLines(out)).toMatchObject([
