@@ -40,8 +40,8 @@ export default defineConfig({
     include: ['test/**/*.test.ts'],
     // Whole programs in real processes, minutes long: `npm run test:e2e`.
     // The tests in test/package belong to projects that `npm run test:package` creates.
-    // Those in test/clients need packages that `npm run test:clients` installs.
-    exclude: ['test/clients/**', 'test/e2e/**', 'test/package/**'],
+    // Those in test/clients and test/runtime need packages that `npm run test:clients` and `test:runtime` install.
+    exclude: ['test/clients/**', 'test/e2e/**', 'test/package/**', 'test/runtime/**'],
     setupFiles: ['test/support/afresh.ts', 'test/support/overhear.ts', 'test/support/seed.ts'],
     // A third of the time would go into starting a process for each file and loading the same libraries there.
     isolate: false,
