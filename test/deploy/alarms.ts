@@ -4,6 +4,7 @@ import {
   GetMetricStatisticsCommand,
   SetAlarmStateCommand,
 } from '@aws-sdk/client-cloudwatch';
+import type { Message } from '@aws-sdk/client-sqs';
 import type { Deployment } from './deployment.ts';
 import { eventually } from './outside.ts';
 
@@ -19,31 +20,33 @@ export async function expectAlarmToArrive(deployment: Deployment): Promise<void>
   } finally {
     cloudWatch.destroy();
   }
-  const arrived = await eventually(
-    'the alarm at the subscriber',
-    async () => (await deployment.drain('Pager')).find(({ Body }) => Body?.includes(AlarmName)),
-    (message) => message !== undefined,
-  );
+  const isOurs = ({ Body }: Message) => Body?.includes(AlarmName);
+  const arrived = (await deployment.take('Pager', (taken) => taken.some(isOurs))).find(isOurs);
   assert.match(arrived?.Body ?? '', /npx sqs-once dlq open /);
 }
 
 /** The local AWS stores metric filters and does not run them. */
 export async function expectOutageToBeCounted({ outputs }: Deployment): Promise<void> {
+  const count = () => sumOfMetric('SqsOnce/Outage', outputs.Queue.split('/').at(-1) ?? '');
+  await eventually('outage lines counted', count, (lines) => lines >= 2, 300);
+}
+
+/** The sum over the last hour. */
+export async function sumOfMetric(
+  Namespace: string,
+  MetricName: string,
+  dimensions?: Record<string, string>,
+): Promise<number> {
   const cloudWatch = new CloudWatchClient();
-  const count = async (): Promise<number> => {
-    const { Datapoints = [] } = await cloudWatch.send(
-      new GetMetricStatisticsCommand({
-        Namespace: 'SqsOnce/Outage',
-        MetricName: outputs.Queue.split('/').at(-1),
-        StartTime: new Date(Date.now() - 3_600_000),
-        EndTime: new Date(),
-        Period: 60,
-        Statistics: ['Sum'],
-      }),
-    );
-    return Datapoints.reduce((total, { Sum = 0 }) => total + Sum, 0);
-  };
-  await eventually('outage lines counted', count, (lines) => lines >= 2, 300).finally(() =>
-    cloudWatch.destroy(),
-  );
+  const command = new GetMetricStatisticsCommand({
+    Namespace,
+    MetricName,
+    Dimensions: dimensions && Object.entries(dimensions).map(([Name, Value]) => ({ Name, Value })),
+    StartTime: new Date(Date.now() - 3_600_000),
+    EndTime: new Date(),
+    Period: 60,
+    Statistics: ['Sum'],
+  });
+  const { Datapoints = [] } = await cloudWatch.send(command).finally(() => cloudWatch.destroy());
+  return Datapoints.reduce((total, { Sum = 0 }) => total + Sum, 0);
 }

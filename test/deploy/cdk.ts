@@ -1,8 +1,9 @@
-import { spawn } from 'node:child_process';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { endProcess, spawnGuarded } from '../../testing/aws/child-process.ts';
 import { withOurNode } from './ministack.ts';
+import { interruption } from './step.ts';
 
 /** Environment variables for the CDK's own command line: which AWS, which credentials. */
 export type Surroundings = Readonly<Record<string, string>>;
@@ -51,9 +52,10 @@ export class Cdk {
 
   /** Says nothing while all is well, and everything when it is not. */
   private run(args: readonly string[]): Promise<void> {
+    interruption.signal.throwIfAborted();
     // Set by `npm exec -c`, and read by the CDK's `npx esbuild` as its own.
     const { npm_config_call: _ours, ...environment } = process.env;
-    const child = spawn(
+    const child = spawnGuarded(
       join('node_modules', '.bin', 'cdk'),
       [...args, '--no-notices', '--app', `node ${this.app.file}`, '--output', this.app.assembly],
       {
@@ -61,9 +63,10 @@ export class Cdk {
         stdio: ['ignore', 'pipe', 'pipe'],
       },
     );
+    interruption.signal.addEventListener('abort', () => endProcess(child));
     const said: Buffer[] = [];
-    child.stdout.on('data', (chunk) => said.push(chunk));
-    child.stderr.on('data', (chunk) => said.push(chunk));
+    child.stdout?.on('data', (chunk) => said.push(chunk));
+    child.stderr?.on('data', (chunk) => said.push(chunk));
     return new Promise((resolve, reject) => {
       child.once('error', reject);
       child.once('close', (code) => {

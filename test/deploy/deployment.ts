@@ -1,27 +1,56 @@
+import type { Message } from '@aws-sdk/client-sqs';
 import { rowKey } from '../../lib/message/key.ts';
+import { type Parts, partNames } from './account-parts.ts';
+import { named, type StackOutputs } from './cdk.ts';
 import type { Order } from './handlers/capture.ts';
-import { type Item, Outside } from './outside.ts';
-import type { Outputs } from './stack.ts';
+import type { Entry } from './handlers/in-order.ts';
+import { eventually, type Item, Outside } from './outside.ts';
+import { type Outputs, outputNames } from './stack.ts';
 
 /** The deployed consumer, seen from outside. */
 export class Deployment {
   readonly outputs: Outputs;
   readonly outside: Outside;
+  private readonly allOutputs: StackOutputs;
 
-  constructor(outputs: Outputs, endpoint: string | undefined) {
-    this.outputs = outputs;
+  constructor(outputs: StackOutputs, endpoint: string | undefined) {
+    this.allOutputs = outputs;
+    this.outputs = named(outputNames, outputs);
     this.outside = new Outside(endpoint);
   }
 
-  async send(order: Order, times = 1): Promise<void> {
-    for (let time = 0; time < times; time += 1) await this.sendText(JSON.stringify(order));
+  /** Only the stack of `test:aws` has them. */
+  get parts(): Parts {
+    return named(partNames, this.allOutputs);
   }
 
-  sendText(body: string): Promise<void> {
-    return this.outside.send(this.outputs.Queue, body);
+  /** Sends up to ten messages, and waits until the function has acknowledged each. A text is sent as it is. */
+  deliver(...orders: (Order | string)[]): Promise<void> {
+    return this.deliverTo(this.outputs.Queue, orders);
   }
 
-  /** How often the handler ran for an order. */
+  /** The same for one group of the FIFO queue. */
+  deliverInOrder(...entries: Entry[]): Promise<void> {
+    return this.deliverTo(this.parts.Fifo, entries);
+  }
+
+  private async deliverTo(queueUrl: string, bodies: readonly (object | string)[]): Promise<void> {
+    const texts = bodies.map((body) => (typeof body === 'string' ? body : JSON.stringify(body)));
+    for (const id of await this.outside.sendBatch(queueUrl, texts))
+      await this.untilCounted(`acknowledged:${id}`);
+  }
+
+  /** Waits longer than a message stays invisible after a failed invocation. */
+  async untilCounted(what: string): Promise<void> {
+    await eventually(
+      what,
+      () => this.runs(what),
+      (times) => times > 0,
+      300,
+    );
+  }
+
+  /** How often the handler ran for an order, or counted something else. */
   async runs(orderId: string): Promise<number> {
     const item = await this.outside.item(this.outputs.Runs, { orderId });
     return Number(item?.runs ?? 0);
@@ -35,29 +64,20 @@ export class Deployment {
     return this.outside.item(this.outputs.Claims, { claim: rowKey('capture', orderId) });
   }
 
-  /** The rights the product's own calls needed, as `action@resource`. */
-  rightsUsed(): Promise<string[]> {
-    return this.noted('used:');
-  }
-
-  /** The fields that were null in an event. */
-  nullFields(): Promise<string[]> {
-    return this.noted('null:');
-  }
-
-  private async noted(prefix: string): Promise<string[]> {
+  /** What the handlers counted under a prefix, sorted. */
+  async noted(prefix: string): Promise<string[]> {
     const items = await this.outside.items(this.outputs.Runs);
     return items
       .map(({ orderId }) => String(orderId))
       .filter((id) => id.startsWith(prefix))
-      .map((id) => id.slice(prefix.length));
+      .map((id) => id.slice(prefix.length))
+      .toSorted();
   }
 
-  untilIdle(): Promise<void> {
-    return this.outside.untilIdle(this.outputs.Queue);
-  }
-
-  drain(queue: 'DeadLetterQueue' | 'Receipts' | 'Pager'): ReturnType<Outside['drain']> {
-    return this.outside.drain(this.outputs[queue]);
+  take(
+    queue: 'DeadLetterQueue' | 'Receipts' | 'Pager',
+    isEnough: (taken: Message[]) => boolean,
+  ): Promise<Message[]> {
+    return this.outside.take(this.outputs[queue], isEnough);
   }
 }

@@ -1,4 +1,8 @@
 import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
+import { promisify } from 'node:util';
+import type { Message } from '@aws-sdk/client-sqs';
 import { expectAlarmToArrive } from './alarms.ts';
 import type { Deployment } from './deployment.ts';
 import { eventually, type Item } from './outside.ts';
@@ -9,11 +13,18 @@ export type Law = readonly [sentence: string, see: (deployment: Deployment) => P
 /** What holds of the consumer as it was first deployed, with two attempts a message. */
 export const lawsOfTheFirstDeployment: readonly Law[] = [
   [
+    "the function uses the SDK of Lambda's runtime",
+    async (deployment) => {
+      await deployment.deliver({ orderId: 'first-sdk', behave: 'note-sdk' });
+      assert.deepEqual(await deployment.noted('sdk:'), ['installed']);
+    },
+  ],
+  [
     'a message sent three times is handled once and captured in the same transaction as its claim',
     async (deployment) => {
-      await deployment.send({ orderId: 'thrice' }, 3);
+      await deployment.deliver({ orderId: 'thrice' }, { orderId: 'thrice' });
+      await deployment.deliver({ orderId: 'thrice' });
       await settled(deployment, 'thrice', 'completed');
-      await deployment.untilIdle();
       assert.equal(await deployment.runs('thrice'), 1);
       assert.ok(await deployment.capture('thrice'));
     },
@@ -21,7 +32,7 @@ export const lawsOfTheFirstDeployment: readonly Law[] = [
   [
     'a handler that throws once succeeds at its second attempt',
     async (deployment) => {
-      await deployment.send({ orderId: 'stumbles', behave: 'throw-once' });
+      await deployment.deliver({ orderId: 'stumbles', behave: 'throw-once' });
       const claim = await settled(deployment, 'stumbles', 'completed');
       assert.equal(claim.attempts, 2);
       assert.equal(await deployment.runs('stumbles'), 2);
@@ -30,7 +41,7 @@ export const lawsOfTheFirstDeployment: readonly Law[] = [
   [
     'a handler that always throws is tried as often as the construct says, then its message is parked with the reason',
     async (deployment) => {
-      await deployment.send({ orderId: 'hopeless', behave: 'throw' });
+      await deployment.deliver({ orderId: 'hopeless', behave: 'throw' });
       await settled(deployment, 'hopeless', 'parked');
       assert.equal(await deployment.runs('hopeless'), 2);
       assert.equal(await deployment.capture('hopeless'), undefined);
@@ -40,26 +51,24 @@ export const lawsOfTheFirstDeployment: readonly Law[] = [
   [
     'poison is parked at once, whether it throws or cannot be read',
     async (deployment) => {
-      await deployment.send({ orderId: 'poisonous', behave: 'poison' });
-      await deployment.sendText('not JSON at all');
+      await deployment.deliver({ orderId: 'poisonous', behave: 'poison' }, 'not JSON at all');
       await settled(deployment, 'poisonous', 'parked');
-      await deployment.untilIdle();
       assert.equal(await deployment.runs('poisonous'), 1);
-      assert.deepEqual((await parkedReasons(deployment)).sort(), ['no-key', 'poison']);
+      assert.deepEqual((await parkedReasons(deployment, 2)).sort(), ['no-key', 'poison']);
     },
   ],
   [
     'follow-ups of completed messages are sent, those of others are not',
     async (deployment) => {
-      const sent = await deployment.drain('Receipts');
-      const orders = sent.map(({ Body }) => JSON.parse(Body ?? '{}').orderId);
-      assert.deepEqual([...new Set(orders)].sort(), ['stumbles', 'thrice']);
+      const ordersOf = (sent: Message[]) => new Set(sent.map(({ Body }) => JSON.parse(Body ?? '{}').orderId));
+      const sent = await deployment.take('Receipts', (taken) => ordersOf(taken).size >= 2);
+      assert.deepEqual([...ordersOf(sent)].sort(), ['stumbles', 'thrice']);
     },
   ],
   [
     'an outage uses no attempt',
     async (deployment) => {
-      await deployment.send({ orderId: 'waits', behave: 'down-twice' });
+      await deployment.deliver({ orderId: 'waits', behave: 'down-twice' });
       const claim = await settled(deployment, 'waits', 'completed');
       assert.equal(claim.attempts, 1);
       assert.equal(await deployment.runs('waits'), 3);
@@ -79,23 +88,58 @@ export const lawsOfTheFirstDeployment: readonly Law[] = [
       assert.deepEqual([...(bytes?.BinaryValue ?? [])], [0, 255]);
     },
   ],
+  [
+    'a parked message runs again after sqs-once dlq redrive',
+    async (deployment) => {
+      await deployment.deliver({ orderId: 'redriven', behave: 'poison-once' });
+      await settled(deployment, 'redriven', 'parked');
+      const { Queue, DeadLetterQueue, Claims } = deployment.outputs;
+      const command = ['cli/main.ts', 'dlq', 'redrive', DeadLetterQueue, '--table', Claims];
+      // The stand-in cannot list the sources of a dead-letter queue.
+      if (process.env.AWS_ENDPOINT_URL) command.push('--to', Queue);
+      await promisify(execFile)(process.execPath, command);
+      await settled(deployment, 'redriven', 'completed');
+      assert.equal(await deployment.runs('redriven'), 2);
+    },
+  ],
+  [
+    'DynamoDB takes claims and results as batched statements',
+    async (deployment) => {
+      // Lambda may spread ten messages over ten invocations.
+      const deliverTen = async (): Promise<string[]> => {
+        const ids = Array.from({ length: 10 }, () => randomUUID());
+        await deployment.deliver(...ids.map((orderId) => ({ orderId, behave: 'return-at-once' as const })));
+        return deployment.noted('batched:');
+      };
+      await eventually('batched statements', deliverTen, (verbs) => verbs.join() === 'INSERT,UPDATE');
+    },
+  ],
   ['an alarm arrives through a topic with enforceSSL and a key', expectAlarmToArrive],
 ];
 
 /** What holds once the stack was deployed again with three attempts a message. */
 export const lawsOfTheSecondDeployment: readonly Law[] = [
   [
+    'the new code runs, with the SDK of its bundle',
+    async (deployment) => {
+      const bundledRuns = async (): Promise<number> => {
+        await deployment.deliver({ orderId: randomUUID(), behave: 'note-sdk' });
+        return deployment.runs('sdk:bundled');
+      };
+      await eventually('runs of the new code', bundledRuns, (runs) => runs > 0);
+    },
+  ],
+  [
     'a duplicate is answered across deployments',
     async (deployment) => {
-      await deployment.send({ orderId: 'thrice' });
-      await deployment.untilIdle();
+      await deployment.deliver({ orderId: 'thrice' });
       assert.equal(await deployment.runs('thrice'), 1);
     },
   ],
   [
     'a changed prop reaches the function',
     async (deployment) => {
-      await deployment.send({ orderId: 'hopeless-again', behave: 'throw' });
+      await deployment.deliver({ orderId: 'hopeless-again', behave: 'throw' });
       await settled(deployment, 'hopeless-again', 'parked');
       assert.equal(await deployment.runs('hopeless-again'), 3);
       assert.deepEqual(await parkedReasons(deployment), ['attempts-exhausted']);
@@ -112,16 +156,12 @@ async function settled(deployment: Deployment, orderId: string, status: string):
   return row ?? {};
 }
 
-function parkedMessages(deployment: Deployment): ReturnType<Deployment['drain']> {
-  return eventually(
-    'parked messages',
-    () => deployment.drain('DeadLetterQueue'),
-    (messages) => messages.length > 0,
-  );
+function parkedMessages(deployment: Deployment, count = 1): Promise<Message[]> {
+  return deployment.take('DeadLetterQueue', (taken) => taken.length >= count);
 }
 
-async function parkedReasons(deployment: Deployment): Promise<string[]> {
-  const parked = await parkedMessages(deployment);
+async function parkedReasons(deployment: Deployment, count = 1): Promise<string[]> {
+  const parked = await parkedMessages(deployment, count);
   return parked.map(({ MessageAttributes }) => {
     const story = JSON.parse(MessageAttributes?.['sqs-once']?.StringValue ?? '{}');
     return String(story.reason);

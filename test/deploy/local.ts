@@ -6,21 +6,21 @@
  *   npm run test:deploy
  *
  * What ministack does not have, met here: alarms over expressions (the two are deployed as plain ones), a
- * Lambda runtime with the SDK in it (it is bundled), IAM's judgement (rights are compared with the calls that
+ * Lambda runtime with the SDK in it (functions find ours), IAM's judgement (rights are compared with the calls that
  * were made; its simulation of a role it does have), a table's TTL, backups and protection at deployment (they are
- * switched on by hand for the doctor, who then has nothing to say), `getRemainingTimeInMillis` (always 300,000), FIFO attributes in records, host names of function URLs
+ * switched on by hand for the doctor, who then has nothing to say), host names of function URLs
  * (served under a path).
  *
  * Without Python 3.10 or PyPI it says so and ends with 0; that is not a pass, and it says that too.
  */
 import assert from 'node:assert/strict';
-import { Cdk } from './cdk.ts';
-import { consumerApp, runCheck } from './check.ts';
-import type { Deployment } from './deployment.ts';
+import { Cdk, type Context } from './cdk.ts';
+import { Deployment } from './deployment.ts';
 import { holdDoctor } from './doctor/check.ts';
 import { runExample } from './example.ts';
 import { CannotRun, type Ministack, startMinistack } from './ministack.ts';
-import { step } from './step.ts';
+import { rehearse, rehearseInterrupted } from './rehearsal.ts';
+import { sideBySide, step } from './step.ts';
 
 async function main(): Promise<void> {
   const ministack = await startMinistack();
@@ -34,6 +34,7 @@ async function main(): Promise<void> {
 async function check({ endpoint }: Ministack): Promise<void> {
   const surroundings = {
     AWS_ENDPOINT_URL: endpoint,
+    AWS_IGNORE_CONFIGURED_ENDPOINT_URLS: 'false',
     AWS_ACCESS_KEY_ID: 'local',
     AWS_SECRET_ACCESS_KEY: 'local',
     AWS_REGION: 'us-east-1',
@@ -42,26 +43,33 @@ async function check({ endpoint }: Ministack): Promise<void> {
     CDK_DISABLE_CLI_TELEMETRY: 'true',
     CDK_DISABLE_VERSION_CHECK: 'true',
   };
+  // A profile or the endpoint of a single service could lead to a real account.
+  for (const name of Object.keys(process.env)) if (name.startsWith('AWS_')) delete process.env[name];
   Object.assign(process.env, surroundings);
   const context = { plainAlarms: 'true' };
-  await step('cdk bootstrap', () => new Cdk(consumerApp, surroundings).bootstrap(context));
-  const consumer = {
-    surroundings,
-    endpoint,
-    context,
-    beforeDestroy: holdDoctor,
-    afterDestroy: claimsAreKept,
-  };
-  // Side by side: most of the time either waits for the CDK, which asks every few seconds how far it is.
-  const ends = await Promise.allSettled([runCheck(consumer), runExample(surroundings, endpoint)]);
-  for (const end of ends) if (end.status === 'rejected') throw end.reason;
+  const cdk = new Cdk({ file: 'test/deploy/app.ts', assembly: 'cdk.out/deploy' }, surroundings);
+  await step('cdk bootstrap', () => cdk.bootstrap(context));
+  // Most of the time each waits for the CDK, which asks every few seconds how far it is.
+  await sideBySide(
+    rehearse(endpoint),
+    checkLastingStack(cdk, context, endpoint).then(() => rehearseInterrupted(endpoint)),
+    runExample(surroundings, endpoint),
+  );
 }
 
-function claimsAreKept(deployment: Deployment): Promise<void> {
-  return step('the claim table outlives its stack, and still knows what was done', async () => {
-    const claim = await deployment.claim('thrice');
-    assert.equal(claim?.status, 'completed');
+/** The consumer with the default removal policy, which `test:aws` cannot use. */
+async function checkLastingStack(cdk: Cdk, context: Context, endpoint: string): Promise<void> {
+  const deployment = new Deployment(
+    await step('cdk deploy for the doctor', () => cdk.deploy(context)),
+    endpoint,
+  );
+  await deployment.deliver({ orderId: 'kept' });
+  await holdDoctor(deployment);
+  await step('the claim table outlives its stack, and still knows what was done', async () => {
+    await cdk.destroy(context);
+    assert.equal((await deployment.claim('kept'))?.status, 'completed');
   });
+  deployment.outside.close();
 }
 
 main().catch((error: unknown) => {

@@ -1,8 +1,8 @@
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { mkdir, open } from 'node:fs/promises';
+import { mkdir, mkdtemp, open, rm } from 'node:fs/promises';
 import { createServer } from 'node:net';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { endProcess, spawnGuarded } from '../../testing/aws/child-process.ts';
 import { answers } from '../../testing/aws/emulator.ts';
@@ -28,8 +28,10 @@ export async function startMinistack(): Promise<Ministack> {
   await installMinistack();
   const port = await freePort();
   const log = await open(join(home, 'ministack.log'), 'w');
+  // Functions are unpacked there, below our node_modules. So they find an SDK outside their bundle, as on Lambda.
+  const TMPDIR = await mkdtemp(resolve(home, 'functions-'));
   const child = spawnGuarded(join(bin, 'ministack'), [], {
-    env: { ...process.env, BIND_HOST: '127.0.0.1', GATEWAY_PORT: String(port), PATH: withOurNode() },
+    env: { ...process.env, BIND_HOST: '127.0.0.1', GATEWAY_PORT: String(port), PATH: withOurNode(), TMPDIR },
     stdio: ['ignore', log.fd, log.fd],
   });
   const endpoint = `http://127.0.0.1:${port}`;
@@ -39,6 +41,7 @@ export async function startMinistack(): Promise<Ministack> {
     stop: async () => {
       await endProcess(child);
       await log.close();
+      await rm(TMPDIR, { recursive: true, force: true });
     },
   };
 }

@@ -1,13 +1,16 @@
+import { randomUUID } from 'node:crypto';
 import { type AttributeValue, DynamoDBClient, GetItemCommand, ScanCommand } from '@aws-sdk/client-dynamodb';
 import {
   DeleteMessageCommand,
   GetQueueAttributesCommand,
   type Message,
   ReceiveMessageCommand,
+  SendMessageBatchCommand,
   SendMessageCommand,
   SQSClient,
 } from '@aws-sdk/client-sqs';
 import { unmarshall } from '@aws-sdk/util-dynamodb';
+import { interruption } from './step.ts';
 
 export type Item = Readonly<Record<string, unknown>>;
 
@@ -29,6 +32,20 @@ export class Outside {
     );
   }
 
+  /** Returns the message ids. In a FIFO queue the messages are one group, and SQS drops none as a duplicate. */
+  async sendBatch(QueueUrl: string, bodies: readonly string[]): Promise<string[]> {
+    const Entries = bodies.map((MessageBody, place) => ({
+      Id: String(place),
+      MessageBody,
+      ...(QueueUrl.endsWith('.fifo') && { MessageGroupId: 'one', MessageDeduplicationId: randomUUID() }),
+    }));
+    const { Successful = [], Failed } = await this.queues.send(
+      new SendMessageBatchCommand({ QueueUrl, Entries }),
+    );
+    if (Successful.length < bodies.length) throw new Error(`not sent: ${JSON.stringify(Failed)}`);
+    return Successful.map(({ MessageId }) => String(MessageId));
+  }
+
   async item(table: string, key: Readonly<Record<string, string>>): Promise<Item | undefined> {
     const Key = Object.fromEntries(Object.entries(key).map(([name, value]) => [name, { S: value }]));
     const command = new GetItemCommand({ TableName: table, Key, ConsistentRead: true });
@@ -37,8 +54,20 @@ export class Outside {
   }
 
   async items(table: string): Promise<Item[]> {
-    const { Items = [] } = await this.database.send(new ScanCommand({ TableName: table }));
+    const { Items = [] } = await this.database.send(
+      new ScanCommand({ TableName: table, ConsistentRead: true }),
+    );
     return Items.map((item: Record<string, AttributeValue>) => unmarshall(item));
+  }
+
+  /** Takes messages out of a queue until they are enough. An empty receive does not mean that the queue is empty. */
+  take(queueUrl: string, isEnough: (taken: Message[]) => boolean): Promise<Message[]> {
+    const byId = new Map<string | undefined, Message>();
+    const takeMore = async (): Promise<Message[]> => {
+      for (const message of await this.drain(queueUrl)) byId.set(message.MessageId, message);
+      return [...byId.values()];
+    };
+    return eventually(`messages of ${queueUrl}`, takeMore, isEnough);
   }
 
   /** Takes every message out of a queue that comes within a second. */
@@ -62,17 +91,12 @@ export class Outside {
     }
   }
 
-  /** Waits until nothing waits and nothing is in flight, seen twice: SQS's counts are approximate. */
+  /** Waits until nothing waits and nothing is in flight. Only for the stand-in: on AWS these counts lag by a minute. */
   async untilIdle(queueUrl: string): Promise<void> {
-    let seen = 0;
     await eventually(
       'messages left in the queue',
-      async () => {
-        const left = await this.messagesIn(queueUrl);
-        seen = left === 0 ? seen + 1 : 0;
-        return left;
-      },
-      () => seen === 2,
+      () => this.messagesIn(queueUrl),
+      (left) => left === 0,
     );
   }
 
@@ -98,6 +122,7 @@ export async function eventually<Answer>(
 ): Promise<Answer> {
   const end = Date.now() + withinSeconds * 1_000;
   for (;;) {
+    interruption.signal.throwIfAborted();
     const answer = await ask();
     if (wanted(answer)) return answer;
     if (Date.now() > end)

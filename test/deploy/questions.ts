@@ -1,103 +1,108 @@
-import {
-  CreateEventSourceMappingCommand,
-  DeleteEventSourceMappingCommand,
-  LambdaClient,
-} from '@aws-sdk/client-lambda';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { CreateEventSourceMappingCommand, LambdaClient } from '@aws-sdk/client-lambda';
 import {
   ChangeMessageVisibilityCommand,
-  CreateQueueCommand,
-  DeleteQueueCommand,
-  GetQueueAttributesCommand,
   type Message,
   ReceiveMessageCommand,
   SendMessageCommand,
-  SQSClient,
+  type SQSClient,
   StartMessageMoveTaskCommand,
 } from '@aws-sdk/client-sqs';
+import { linesNamespace, misnamingVisibilitySeconds } from './account-parts.ts';
+import { sumOfMetric } from './alarms.ts';
 import type { Deployment } from './deployment.ts';
 import { eventually } from './outside.ts';
+import { interruption } from './step.ts';
+
+export type Question = readonly [question: string, answer: (deployment: Deployment) => Promise<string>];
 
 /**
  * What the documentation leaves open. The product is right under either answer, so nothing here can fail the
  * check; what AWS answered is printed.
  */
-export const openQuestions: readonly (readonly [string, (deployment: Deployment) => Promise<string>])[] = [
+export const openQuestions: readonly Question[] = [
   ['what survives a move task from a dead-letter queue?', afterAMoveTask],
   ['does an answer under a wrong top-level key delete the messages?', wrongTopLevelKey],
   ['does Lambda take FIFO batches over ten in this Region?', largeFifoBatches],
-  [
-    'which fields of an event are null?',
-    async (deployment) => (await deployment.nullFields()).join(', ') || 'none',
-  ],
 ];
 
-async function afterAMoveTask(): Promise<string> {
-  const sqs = new SQSClient();
-  const name = `sqs-once-question-${Date.now()}`;
-  const dead = await madeQueue(sqs, `${name}-dead`, {});
-  const RedrivePolicy = JSON.stringify({ deadLetterTargetArn: dead.arn, maxReceiveCount: 1 });
-  const source = await madeQueue(sqs, name, { RedrivePolicy });
-  try {
-    await sqs.send(
-      new SendMessageCommand({
-        QueueUrl: source.url,
-        MessageBody: 'where do I go',
-        MessageGroupId: 'tenant',
-        MessageAttributes: { mark: { DataType: 'String', StringValue: 'kept' } },
-      }),
-    );
-    const before = await receive(sqs, source.url);
-    const putBack = { QueueUrl: source.url, ReceiptHandle: before.ReceiptHandle, VisibilityTimeout: 0 };
-    await sqs.send(new ChangeMessageVisibilityCommand(putBack));
-    // The next receive finds it over the limit and moves it.
-    await sqs.send(new ReceiveMessageCommand({ QueueUrl: source.url, WaitTimeSeconds: 5 }));
-    await receive(sqs, dead.url, 0);
-    await sqs.send(new StartMessageMoveTaskCommand({ SourceArn: dead.arn }));
-    return compared(before, await receive(sqs, source.url));
-  } finally {
-    for (const { url } of [source, dead]) await sqs.send(new DeleteQueueCommand({ QueueUrl: url }));
-    sqs.destroy();
-  }
+/** To be asked when both consumers have run. */
+export const logLevelQuestion: Question = [
+  'what arrives from JSON logs at the level WARN?',
+  linesAtLevelWarn,
+];
+
+const wait = (seconds: number) => sleep(seconds * 1_000, undefined, { signal: interruption.signal });
+
+async function linesAtLevelWarn({ outputs, parts }: Deployment): Promise<string> {
+  const lines = (logger: string) => sumOfMetric(linesNamespace, `${parts.FifoFunction}-${logger}`);
+  const completed = (FunctionName: string, Scope: string) =>
+    sumOfMetric('SqsOnce', 'Completed', { FunctionName, Scope });
+  // A zero means something only after what must arrive has arrived.
+  await eventually(
+    'warnings of the console',
+    () => lines('console'),
+    (sum) => sum > 0,
+    300,
+  );
+  await eventually(
+    'metrics from a text log',
+    () => completed(outputs.Function, 'capture'),
+    (sum) => sum > 0,
+    300,
+  );
+  await wait(120);
+  const fate = (sum: number) => (sum > 0 ? 'arrive' : 'are dropped');
+  return `metrics ${fate(await completed(parts.FifoFunction, 'in-order'))}, pino's warnings ${fate(await lines('pino'))}`;
 }
 
-async function wrongTopLevelKey({ outputs, outside }: Deployment): Promise<string> {
-  if (outputs.Misnaming === undefined) return 'not asked: the queue was not deployed';
-  await outside.send(outputs.Misnaming, 'delete me or not');
-  await outside.untilIdle(outputs.Misnaming);
-  return 'yes: the queue is empty although the function named a failure';
+async function afterAMoveTask({ parts, outside }: Deployment): Promise<string> {
+  const sqs = outside.queues;
+  const QueueUrl = parts.Moved;
+  await sqs.send(
+    new SendMessageCommand({
+      QueueUrl,
+      MessageBody: 'where do I go',
+      MessageGroupId: 'tenant',
+      MessageAttributes: { mark: { DataType: 'String', StringValue: 'kept' } },
+    }),
+  );
+  const before = await receive(sqs, QueueUrl);
+  const putBack = { QueueUrl, ReceiptHandle: before.ReceiptHandle, VisibilityTimeout: 0 };
+  await sqs.send(new ChangeMessageVisibilityCommand(putBack));
+  // The next receive finds it over the limit and moves it.
+  await sqs.send(new ReceiveMessageCommand({ QueueUrl, WaitTimeSeconds: 5 }));
+  await receive(sqs, parts.MovedDead, 0);
+  await sqs.send(new StartMessageMoveTaskCommand({ SourceArn: parts.MovedDeadArn }));
+  return compared(before, await receive(sqs, QueueUrl));
 }
 
-/** The mapping is never enabled, and deleted at once: provisioned pollers are paid by the hour. */
-async function largeFifoBatches({ outputs }: Deployment): Promise<string> {
-  if (outputs.Ordered === undefined) return 'not asked: the queue was not deployed';
+async function wrongTopLevelKey(deployment: Deployment): Promise<string> {
+  await deployment.outside.send(deployment.parts.Misnaming, 'delete me or not');
+  await deployment.untilCounted('misnamed');
+  await wait(3 * misnamingVisibilitySeconds);
+  const deliveries = await deployment.runs('misnamed');
+  return `${deliveries === 1 ? 'yes' : 'no'}; deliveries in three visibility timeouts: ${deliveries}`;
+}
+
+/** The mapping is never enabled, because provisioned pollers are paid by the hour. The clean-up deletes it. */
+async function largeFifoBatches({ parts }: Deployment): Promise<string> {
   const lambda = new LambdaClient();
   try {
-    const { UUID, BatchSize } = await lambda.send(
+    const { BatchSize } = await lambda.send(
       new CreateEventSourceMappingCommand({
-        EventSourceArn: outputs.Ordered,
-        FunctionName: outputs.Function,
+        EventSourceArn: parts.UnreadFifoArn,
+        FunctionName: parts.FifoFunction,
         Enabled: false,
         BatchSize: 100,
         MaximumBatchingWindowInSeconds: 1,
         ProvisionedPollerConfig: { MinimumPollers: 2, MaximumPollers: 2 },
       }),
     );
-    await lambda.send(new DeleteEventSourceMappingCommand({ UUID }));
     return `yes: it made a mapping with batches of ${BatchSize}`;
   } finally {
     lambda.destroy();
   }
-}
-
-async function madeQueue(
-  sqs: SQSClient,
-  QueueName: string,
-  Attributes: Record<string, string>,
-): Promise<{ readonly url: string; readonly arn: string }> {
-  const { QueueUrl = '' } = await sqs.send(new CreateQueueCommand({ QueueName, Attributes }));
-  const asked = new GetQueueAttributesCommand({ QueueUrl, AttributeNames: ['QueueArn'] });
-  const answer = await sqs.send(asked);
-  return { url: QueueUrl, arn: answer.Attributes?.QueueArn ?? '' };
 }
 
 function receive(sqs: SQSClient, QueueUrl: string, VisibilityTimeout = 30): Promise<Message> {

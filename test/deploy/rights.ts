@@ -16,9 +16,7 @@ const unusedForAReason: readonly string[] = [
   'dynamodb:GetItem@Claims',
   'dynamodb:PutItem@Claims',
   'dynamodb:ConditionCheckItem@Claims',
-  // Used where several messages of one batch are claimed together; here they mostly come one by one.
-  'dynamodb:PartiQLInsert@Claims',
-  'dynamodb:PartiQLUpdate@Claims',
+  // Used where several messages of one batch are duplicates.
   'dynamodb:BatchGetItem@Claims',
   // The other verbs of `attempt.transaction`.
   'dynamodb:UpdateItem@Captures',
@@ -30,7 +28,7 @@ const unusedForAReason: readonly string[] = [
 export async function holdRightsAgainstCalls(deployment: Deployment, assembly: string): Promise<void> {
   const template = join(assembly, 'SqsOnceCheck.template.json');
   const granted = grantedIn(JSON.parse(await readFile(template, 'utf8')));
-  const used = (await deployment.rightsUsed()).map((right) => named(right, deployment));
+  const used = (await deployment.noted('used:')).map((right) => named(right, deployment));
   const missing = used.filter((right) => !granted.includes(right));
   assert.deepEqual(missing, [], 'rights that were needed and are not granted');
   const idle = granted.filter((right) => !used.includes(right) && !unusedForAReason.includes(right));
@@ -57,7 +55,7 @@ function grantedIn(template: Template): string[] {
   const statements = Object.values(template.Resources)
     .filter(
       ({ Type, Properties }) =>
-        Type === 'AWS::IAM::Policy' && /Function/.test(Properties.Roles[0]?.Ref ?? ''),
+        Type === 'AWS::IAM::Policy' && /^PaymentsFunction/.test(Properties.Roles[0]?.Ref ?? ''),
     )
     .flatMap(({ Properties }) => Properties.PolicyDocument.Statement);
   return outputNames

@@ -10,18 +10,17 @@ import {
 import { CfnAlarm } from 'aws-cdk-lib/aws-cloudwatch';
 import { AttributeType, TableV2 } from 'aws-cdk-lib/aws-dynamodb';
 import { Key } from 'aws-cdk-lib/aws-kms';
-import type { IFunction } from 'aws-cdk-lib/aws-lambda';
 import { Topic } from 'aws-cdk-lib/aws-sns';
 import { SqsSubscription } from 'aws-cdk-lib/aws-sns-subscriptions';
 import { Queue } from 'aws-cdk-lib/aws-sqs';
 import type { Construct, IConstruct } from 'constructs';
 import { ClaimTable } from '../../infra/claim-table.ts';
 import { IdempotentConsumer } from '../../infra/idempotent-consumer.ts';
-import { misnamingQueue } from './misnaming-queue.ts';
 
 export interface DeployedProps extends StackProps {
   readonly maxAttempts: number;
-  /** On AWS itself: nothing may stay behind, not even the claim table, and open questions are asked. */
+  readonly bundleAwsSDK: boolean;
+  /** Nothing may stay behind, not even the claim table. */
   readonly ephemeral: boolean;
   /** Where CloudFormation does not know alarms over expressions. */
   readonly plainAlarms: boolean;
@@ -40,15 +39,14 @@ export const outputNames = [
   'Pager',
   'Alarm',
 ] as const;
-export type Outputs = Readonly<Record<(typeof outputNames)[number], string>> & {
-  /** Only where open questions are asked. */
-  readonly Misnaming?: string;
-  /** The ARN of a FIFO queue that the function may read. */
-  readonly Ordered?: string;
-};
+export type Outputs = Readonly<Record<(typeof outputNames)[number], string>>;
 
 /** One consumer with everything a consumer can have, made to be watched. */
 export class DeployedStack extends Stack {
+  readonly claimTable: ClaimTable;
+  /** Where handlers count what they did. */
+  readonly runs: TableV2;
+
   constructor(scope: Construct, id: string, props: DeployedProps) {
     super(scope, id, props);
     const removalPolicy = RemovalPolicy.DESTROY;
@@ -69,8 +67,7 @@ export class DeployedStack extends Stack {
       alarmTopic,
       // With a window, AWS writes null into events for what it otherwise leaves out.
       ...(props.ephemeral && { maxBatchingWindow: Duration.seconds(1) }),
-      // Lambda's runtime brings the SDK along; a stand-in for Lambda does not.
-      bundling: { bundleAwsSDK: true },
+      bundling: { bundleAwsSDK: props.bundleAwsSDK },
       environment: { RUNS: runs.tableName, CAPTURES: captures.tableName, RECEIPTS: receipts.queueUrl },
     });
     consumer.grantCommit(captures);
@@ -89,18 +86,10 @@ export class DeployedStack extends Stack {
       Alarm: consumer.alarms.deadLetters.alarmName,
       Runs: runs.tableName,
       Function: consumer.function.functionName,
-      ...(props.ephemeral && {
-        Misnaming: misnamingQueue(this).queueUrl,
-        Ordered: orderedQueue(this, consumer.function).queueArn,
-      }),
     });
+    this.claimTable = claimTable;
+    this.runs = runs;
   }
-}
-
-function orderedQueue(stack: Stack, reader: IFunction): Queue {
-  const queue = new Queue(stack, 'Ordered', { fifo: true, visibilityTimeout: Duration.minutes(2) });
-  queue.grantConsumeMessages(reader);
-  return queue;
 }
 
 /** Makes outputs under ids that stay the same. */

@@ -122,7 +122,7 @@ export const faults: readonly Fault[] = [
   found('runtime-too-old', "the function's runtime is nodejs20.x", (ward) => ward.runtime('nodejs20.x')),
   found('dead-letters-waiting', 'about 1', async ({ deployment }) => {
     await deployment.outside.send(deployment.outputs.DeadLetterQueue, '{}');
-    return () => deployment.drain('DeadLetterQueue');
+    return () => deployment.outside.drain(deployment.outputs.DeadLetterQueue);
   }),
 ];
 
