@@ -8,12 +8,15 @@ export function drawTrials(seed: number, count: number): readonly Trial[] {
   return Array.from({ length: count }, (_, place) => drawTrial(seed * 1_000 + place));
 }
 
-/** The end of docs/fifo.md's "Few receives": the group cannot pause, so more of it meets the outage. */
+/** Two exceptions of docs/failures.md, both on FIFO queues without partial responses. */
 function isStatedException({ setting, form, fault }: Trial): boolean {
-  const failsSingly = form === 'consumeOnce' || (form === 'middleware' && setting.answer !== 'throws');
-  return (
-    setting.fifo && setting.batchSize > 1 && !setting.partialResponses && failsSingly && 'seconds' in fault
-  );
+  if (!setting.fifo || setting.partialResponses) return false;
+  const listsFailures = setting.answer !== 'throws';
+  // Unprotected, Lambda deletes the failed message, and its group goes on.
+  if (fault.kind === 'throws') return listsFailures && setting.receives === undefined;
+  // The group cannot pause, so more of it meets the outage.
+  const failsSingly = form === 'consumeOnce' || (form === 'middleware' && listsFailures);
+  return 'seconds' in fault && setting.batchSize > 1 && failsSingly;
 }
 
 /** L23: runs each trial with and without sqs-once, and describes the first that ends worse with it. */
