@@ -37,6 +37,7 @@ const plan: readonly Entry[] = [
   ['', 'npm run demo -- --without-steps', { test: 'test/e2e/orders.test.ts' }],
   ['', 'npm run orders', { test: 'test/e2e/orders.test.ts' }],
   ['', 'npm run payouts', { test: 'test/e2e/payouts.test.ts' }],
+  ['', 'npm run test:runtime', { test: 'test/runtime/bundles.test.ts' }],
   ['', 'npm run poison', { test: 'test/e2e/poison.test.ts' }],
   ['', 'npm run demo:webhook', { test: 'test/e2e/webhook-docs.test.ts' }],
   ['', 'npm run simulate', { not: 'runs a thousand worlds; npm test runs fewer of the same' }],
