@@ -1,17 +1,16 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync, statSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 const folder = join(import.meta.dirname, 'client');
+const installed = join(folder, 'node_modules/aws-lambda-ric');
 
-export const runtimeClient = join(folder, 'node_modules/aws-lambda-ric/index.mjs');
-
-const changedAt = (file: string) => statSync(join(folder, file), { throwIfNoEntry: false })?.mtimeMs ?? 0;
+export const runtimeClient = join(installed, 'index.mjs');
 
 /** Installs and compiles AWS's runtime client, unless that is done. Vitest calls it before the tests. */
 export function setup(): void {
   if (process.platform !== 'linux') throw new Error("AWS's runtime client builds only on Linux");
-  if (changedAt('node_modules/aws-lambda-ric/rapid-client.node') > changedAt('package-lock.json')) return;
+  if (isCompiled()) return;
   console.log("Compiling AWS's runtime client. This takes a minute or two, once.");
   const { status } = spawnSync('npm', ['ci', '--no-audit', '--no-fund'], {
     cwd: folder,
@@ -21,6 +20,14 @@ export function setup(): void {
   });
   if (status !== 0)
     throw new Error("AWS's runtime client was not built. It needs cmake, g++, make, python3 and xz");
+}
+
+function isCompiled(): boolean {
+  const manifestIn = (place: string) => JSON.parse(readFileSync(join(place, 'package.json'), 'utf8'));
+  return (
+    existsSync(join(installed, 'rapid-client.node')) &&
+    manifestIn(installed).version === manifestIn(folder).dependencies['aws-lambda-ric']
+  );
 }
 
 /** The Node.js that `npm ci` installs has its headers with it, so node-gyp need not download them. */
