@@ -95,7 +95,7 @@ export function openWorkshop(options: WorkshopOptions): Workshop {
         },
       });
       failures = [...end.failures.values()];
-      if (end.error !== undefined) throw end.error;
+      if (end.error !== undefined) throw new Error(end.error);
       return;
     }
     await redrive({
