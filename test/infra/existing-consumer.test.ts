@@ -183,7 +183,7 @@ describe('a mapping is made', () => {
         LambdaFunction.fromFunctionArn(
           stack,
           'Theirs',
-          `arn:aws:lambda:eu-north-1:${stack.account}:function:orders`,
+          `arn:aws:lambda:eu-north-1:111111111111:function:orders`,
         ),
     ],
   ])('in each of two equal stacks with %s', (_, functionIn) => {

@@ -90,7 +90,7 @@ describe.each(clauses)('%s', (_, trial, finished, twin) => {
     expect(await runTrial({ ...trial, form }, product)).toEqual({ finished, repeats: 0 });
   });
 
-  test('an engine without its rule does harm', async () => {
+  test('an engine without its rule is caught', async () => {
     expect(await findHarm([trial], await replacing(twin))).toContain('L23 is broken');
   });
 });
