@@ -31,18 +31,18 @@ export function paymentDivergences(
 export function* claimDivergences({ claims, left }: Pick<Evidence, 'claims' | 'left'>): Divergences {
   if (left > 0) yield `${left} messages are left in the queue`;
   for (const { claim, status, parkSent } of claims) {
-    if (status === 'released' && isUnkeyed(claim)) continue;
+    if (isLeftByReading({ claim, status })) continue;
     if (status === 'leased' || status === 'released') yield `the claim ${claim} is ${status} in the end`;
     if (status === 'parked' && parkSent !== true) yield `the claim ${claim} is parked and was never sent`;
   }
 }
 
 /**
- * Whether a row was written by `unkeyedRowKey`: the first separator ends the scope, and there it is `!`. A message that
- * came back often is read alone under such a row before it is claimed by its key, and the row stays `released`.
+ * Whether a row only tells that a message was read. A message that came back often is read under its message id before
+ * it is claimed by its key, and that row stays `released`. In its name the first separator, which ends the scope, is `!`.
  */
-function isUnkeyed(claim: string): boolean {
-  return /^[^#~!]*!/.test(claim);
+export function isLeftByReading({ claim, status }: { claim: string; status: string }): boolean {
+  return status === 'released' && /^[^#~!]*!/.test(claim);
 }
 
 interface Facts extends Pick<Evidence, 'receipts' | 'ledger'> {

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { isLeftByReading } from '../../cli/chaos/divergences.ts';
 import type { Ledger } from '../../cli/chaos/gateway/gateway-process.ts';
 import { rowKey } from '../../lib/message/key.ts';
 import { scanTable } from '../../testing/aws/local-aws.ts';
@@ -131,7 +132,7 @@ function claimDivergences({ voidedLate }: Plan, { claims }: Evidence): string[] 
   const rejected = claims.filter(({ status }) => status === 'rejected').length;
   return [
     ...claims
-      .filter(({ status }) => status !== 'completed' && status !== 'rejected')
+      .filter((row) => row.status !== 'completed' && row.status !== 'rejected' && !isLeftByReading(row))
       .map(({ claim, status }) => `the claim ${claim} is ${status} in the end`),
     ...unless(
       rejected === voidedLate.size,

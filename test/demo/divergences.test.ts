@@ -4,6 +4,7 @@ import { describe, expect, test } from 'vitest';
 import type { Evidence } from '../../demo/payments/check.ts';
 import { divergences } from '../../demo/payments/check.ts';
 import { drawPlan, type Plan, settleDemoOptions } from '../../demo/payments/plan.ts';
+import { unkeyedRowKey } from '../../lib/message/key.ts';
 
 const plan = drawPlan(settleDemoOptions({ messages: 20, kills: 1, poison: 2, seed: 5 }));
 const [order] = plan.orders.filter(({ orderId }) => !plan.refunded.has(orderId)) as [Plan['orders'][number]];
@@ -127,6 +128,11 @@ const plantings: [string, Planted, string][] = [
     'the claim send-receipt#x is leased in the end',
   ],
   [
+    'work that was given back and never done',
+    ({ claims }) => ({ claims: [...claims, { claim: 'send-receipt#x', status: 'released', fence: 1 }] }),
+    'the claim send-receipt#x is released in the end',
+  ],
+  [
     'an event out of order that was applied',
     ({ claims }) => ({
       claims: changed(claims, ({ status }) => status === 'rejected', { status: 'completed' }),
@@ -158,6 +164,12 @@ const plantings: [string, Planted, string][] = [
 describe('with claims', () => {
   test('books that agree have no divergence', () => {
     expect(divergences(plan, agreeing(), true)).toEqual([]);
+  });
+
+  test('the row under which a message was read at its fifth delivery is no divergence', () => {
+    const books = agreeing();
+    const read = { claim: unkeyedRowKey('capture-payment', 'message-1'), status: 'released', fence: 1 };
+    expect(divergences(plan, { ...books, claims: [...books.claims, read] }, true)).toEqual([]);
   });
 
   test.each(plantings)('%s is found, and nothing else', (_, plant, sentence) => {

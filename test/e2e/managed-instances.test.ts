@@ -3,6 +3,7 @@
  * one is seen by another, and a crash is charged to the message that caused it, as far as its thread goes.
  */
 import { describe, expect, test } from 'vitest';
+import { isLeftByReading } from '../../cli/chaos/divergences.ts';
 import { runOrders } from './managed-instances/environment.ts';
 import type { Order } from './managed-instances/handler.ts';
 
@@ -19,7 +20,7 @@ test('nothing crosses: each order is captured once, whichever threads and invoca
   expect(captures.filter(({ captures }) => captures !== 1)).toEqual([]);
   expect(new Set(captures.flatMap(({ effectKeys }) => [...effectKeys])).size).toBe(orders.length);
   expect(new Set(captures.flatMap(({ threads }) => [...threads])).size).toBe(setting.threads);
-  expect(rows.filter(({ status }) => status !== 'completed')).toEqual([]);
+  expect(rows.filter((row) => row.status !== 'completed' && !isLeftByReading(row))).toEqual([]);
 }, 60_000);
 
 describe('an order that ends', () => {

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { isLeftByReading } from '../../../cli/chaos/divergences.ts';
 import { rowKey } from '../../../lib/message/key.ts';
 import { scanTable } from '../../../testing/aws/local-aws.ts';
 import { readQueue } from '../../../testing/aws/queues.ts';
@@ -26,7 +27,7 @@ const Claim = z.object({ claim: z.string(), status: z.string(), followUps: z.arr
 export async function readBooks({ aws, queues, tableOf }: Services): Promise<Books> {
   const read = <Row>(name: TableName, schema: z.ZodType<Row>) =>
     scanTable(aws.dynamo(), tableOf(name), (item) => schema.parse(item));
-  const claims = await read('claims', Claim);
+  const claims = (await read('claims', Claim)).filter((row) => !isLeftByReading(row));
   const left = new Map<string, number>();
   for (const hop of hops) {
     const { queueUrl, deadLetterQueueUrl } = queueOf(queues, hop);
