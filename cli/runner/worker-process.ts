@@ -84,11 +84,21 @@ async function loadHandler(): Promise<Handler> {
 
 async function answer(handler: Handler, { event, context, deadlineEpochMillis }: Invoke): Promise<void> {
   const getRemainingTimeInMillis = () => deadlineEpochMillis - Date.now();
+  let word: WorkerWord;
   try {
     const result = await handler(event, { ...context, getRemainingTimeInMillis });
-    tell({ type: 'runner:answered', json: JSON.stringify(result) ?? 'null' });
+    word = { type: 'runner:answered', json: JSON.stringify(result) ?? 'null' };
   } catch (error) {
-    tell({ type: 'runner:threw', error: describe(error) });
+    word = { type: 'runner:threw', error: describe(error) };
+  }
+  await flushOutput();
+  tell(word);
+}
+
+/** The runner may freeze this process after its answer. What a full pipe has not taken yet would then never be shown. */
+async function flushOutput(): Promise<void> {
+  for (const stream of [process.stdout, process.stderr]) {
+    if (stream.writableLength > 0) await new Promise((resolve) => stream.write('', resolve));
   }
 }
 

@@ -39,6 +39,7 @@ async function obey(order: string, context: Context): Promise<void> {
   if (order === 'exit') process.exit(7);
   if (order === 'crash') setImmediate(() => Promise.reject(new Error('nobody waits for this')));
   if (order === 'print') console.log('first line\nsecond line');
+  if (order === 'flood') for (const print of [console.log, console.error]) print('x'.repeat(5_000_000));
   if (order === 'breed') {
     const child = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1_000)'], { stdio: 'ignore' });
     process.send?.({ type: 'sqs-once', bred: child.pid });
