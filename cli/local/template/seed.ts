@@ -106,7 +106,8 @@ export function indexesOf(written: unknown): LocalSecondaryIndex[] {
 
 /** Creates a table with its keys, indexes and TTL, without streams. Returns its name. */
 async function seedTable(aws: LocalAws, { id, properties }: Resource): Promise<string> {
-  const TableName = textOf(properties.TableName) ?? id;
+  // A table's name has at least three characters.
+  const TableName = textOf(properties.TableName) ?? id.padEnd(3, '_');
   const keys = listOf(properties.KeySchema) as KeySchemaElement[];
   const globalIndexes = indexesOf(properties.GlobalSecondaryIndexes);
   const localIndexes = indexesOf(properties.LocalSecondaryIndexes);
