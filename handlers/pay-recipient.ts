@@ -8,8 +8,12 @@ const Payout = z.object({ runId: z.string(), recipientId: z.string(), amountCent
 const Transfers = z.array(z.object({ id: z.string() }));
 
 async function callBank(path: string, request?: RequestInit): Promise<unknown> {
-  const headers = { 'content-type': 'application/json' };
-  const response = await fetch(bankUrl + path, { ...request, headers, signal: AbortSignal.timeout(10_000) });
+  const response = await fetch(bankUrl + path, {
+    ...request,
+    headers: { 'content-type': 'application/json' },
+    redirect: 'manual', // a refused connection after a redirect would look like "not paid"
+    signal: AbortSignal.timeout(10_000),
+  });
   // The cause tells sqs-once the status.
   if (!response.ok) throw new Error(`the bank answered ${response.status}`, { cause: response });
   return response.json();
