@@ -3,8 +3,8 @@ import { globSync } from 'node:fs';
 import { appendFile, cp, mkdir, readFile, symlink, unlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { build } from 'esbuild';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { makeProject, type Project, pack, testedVersion, toolOf } from './installed.ts';
+import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
+import { makeProject, type Project, testedVersion, toolOf } from './installed.ts';
 import { blockOf } from './shown.ts';
 
 let shop: Project;
@@ -32,7 +32,7 @@ beforeAll(async () => {
   shop = await makeProject('shop');
   const init = ['init', 'app', '--language', 'typescript', '--generate-only', '--no-notices'];
   await shop.run(toolOf('.bin/cdk'), init, offline);
-  await shop.run('npm', ['install', await pack(shop.folder)]);
+  await shop.run('npm', ['install', inject('tarball')]);
   for (const name of ['fauxqs', '@dynoxide']) await symlink(toolOf(name), file(`node_modules/${name}`));
   await cp(join(import.meta.dirname, 'cdk-project'), shop.folder, { recursive: true });
   await mkdir(file('src'), { recursive: true });

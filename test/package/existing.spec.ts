@@ -6,12 +6,12 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { ReceiveMessageCommand } from '@aws-sdk/client-sqs';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
 import { type SqsEvent, toSqsRecord } from '../../lib/index.ts';
 import { readQueue, sendAll } from '../../testing/aws/queues.ts';
 import { type LocalAws, startLocalAws } from '../../testing/index.ts';
 import { again } from '../support/records.ts';
-import { makeProject, type Project, pack } from './installed.ts';
+import { makeProject, type Project } from './installed.ts';
 import { blockOf } from './shown.ts';
 
 const page = 'docs/existing-consumer.md';
@@ -115,7 +115,7 @@ describe.each([
   });
 
   test('after: the same tests pass, and duplicates run once', async () => {
-    await project.run('npm', ['install', '--ignore-scripts', await pack(project.folder)]);
+    await project.run('npm', ['install', '--ignore-scripts', inject('tarball')]);
     await wrapWith("{ scope: 'orders' }");
     await project.shell('SQS_ONCE_DISABLED=true npm test');
     expect((await deliverTwice('a', 'b')).done).toEqual(['a', 'b']);

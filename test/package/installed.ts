@@ -24,11 +24,6 @@ export interface Project extends AsyncDisposable {
   readonly shell: (lines: string, env?: Readonly<Record<string, string>>) => Promise<string>;
 }
 
-/** A project with the packed package in it. */
-export interface Installed extends Project {
-  readonly tarball: string;
-}
-
 /** Neighbours a user has; at the versions this repository was tried with. */
 const neighbours = [
   '@aws-sdk/client-dynamodb',
@@ -43,16 +38,23 @@ const neighbours = [
   'zod',
 ];
 
-/**
- * Packs the package and installs it, as npm does for anyone, into a folder outside this repository that has
- * nothing but the programs of `project` in it.
- */
-export async function installPacked(project: string, more: readonly string[] = []): Promise<Installed> {
+/** Packs the package, and installs it beside the usual neighbours and `more`. */
+export async function installPacked(project: string, more: readonly string[] = []): Promise<Project> {
   const empty = await makeProject('stranger');
+  await installIn(empty, project, await pack(empty.folder), [...neighbours, ...more]);
+  return empty;
+}
+
+/** Copies the programs of `project` into an empty project, and installs the tarball there as npm does for anyone. */
+export async function installIn(
+  empty: Project,
+  project: string,
+  tarball: string,
+  packages: readonly string[] = neighbours,
+): Promise<void> {
   const { folder } = empty;
-  const tarball = await pack(folder);
   await cp(join(root, project), folder, { recursive: true });
-  const wanted = [...neighbours, ...more].map((name) => [name, testedVersion(name)] as const);
+  const wanted = packages.map((name) => [name, testedVersion(name)] as const);
   const manifest = {
     name: 'stranger',
     private: true,
@@ -61,7 +63,6 @@ export async function installPacked(project: string, more: readonly string[] = [
   };
   await writeFile(join(folder, 'package.json'), JSON.stringify(manifest));
   await empty.run('npm', ['install', '--ignore-scripts']);
-  return { ...empty, tarball };
 }
 
 /** An empty folder. What is put beside it is removed with it. */

@@ -1,10 +1,10 @@
 // A project that was not updated for years: CommonJS, ts-jest, and pinned versions of all that we work with.
 import { appendFile, cp, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { afterAll, beforeAll, expect, inject, onTestFinished, test } from 'vitest';
 import { sendAll } from '../../testing/aws/queues.ts';
 import { startLocalAws } from '../../testing/index.ts';
-import { makeProject, type Project, pack, testedVersion } from './installed.ts';
+import { makeProject, type Project, testedVersion } from './installed.ts';
 import { blockOf } from './shown.ts';
 
 const sdk = { '@aws-sdk/client-dynamodb': '3.540.0', '@aws-sdk/client-sqs': '3.540.0' };
@@ -29,7 +29,6 @@ const dependencies = {
 };
 
 let old: Project;
-let tarball: string;
 
 const file = (name: string) => join(old.folder, name);
 
@@ -37,13 +36,12 @@ const file = (name: string) => join(old.folder, name);
 async function install({ folder, run }: Project, own: object, ...flags: string[]): Promise<void> {
   await writeFile(join(folder, 'package.json'), JSON.stringify({ private: true, dependencies: own }));
   await run('npm', ['install', '--package-lock-only']);
-  await run('npm', ['install', '--ignore-scripts', ...flags, tarball]);
+  await run('npm', ['install', '--ignore-scripts', ...flags, inject('tarball')]);
   await run('npm', ['ci', '--dry-run', '--ignore-scripts']);
 }
 
 beforeAll(async () => {
   old = await makeProject('old');
-  tarball = await pack(old.folder);
   await cp(join(import.meta.dirname, 'old-project'), old.folder, { recursive: true });
   await install(old, dependencies);
 });

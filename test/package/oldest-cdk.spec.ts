@@ -1,9 +1,9 @@
 // The constructs beside the oldest CDK that they support, and beside one that is too old.
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, inject, test } from 'vitest';
 import { root } from '../../scripts/docs/pages.ts';
-import { makeProject, type Project, pack, testedVersion, toolOf } from './installed.ts';
+import { makeProject, type Project, testedVersion, toolOf } from './installed.ts';
 import { blockOf } from './shown.ts';
 
 let shop: Project;
@@ -15,7 +15,7 @@ beforeAll(async () => {
   shop = await makeProject('oldest-cdk');
   await writeFile(file('package.json'), '{ "type": "module" }');
   const tools = ['esbuild', '@types/node'].map((name) => `${name}@${testedVersion(name)}`);
-  await install('aws-cdk-lib@2.200.0', 'constructs@10.4.2', ...tools, await pack(shop.folder));
+  await install('aws-cdk-lib@2.200.0', 'constructs@10.4.2', ...tools, inject('tarball'));
 });
 
 afterAll(() => shop?.[Symbol.asyncDispose]());

@@ -2,14 +2,16 @@
 import { existsSync } from 'node:fs';
 import { cp, readdir, readFile, symlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
 import { startLocalAws } from '../../testing/aws/local-aws.ts';
-import { type Installed, installPacked, toolOf } from './installed.ts';
+import { installIn, makeProject, type Project, toolOf } from './installed.ts';
 
-let stranger: Installed;
+const tarball = inject('tarball');
+let stranger: Project;
 
 beforeAll(async () => {
-  stranger = await installPacked('test/package/project');
+  stranger = await makeProject('stranger');
+  await installIn(stranger, 'test/package/project', tarball);
 });
 
 afterAll(async () => {
@@ -30,11 +32,11 @@ async function complaintsOf(tool: string, module: string, resolution: string, fi
 
 describe('the packed package', () => {
   test('pleases publint', async () => {
-    await node([toolOf('publint/src/cli.js'), stranger.tarball, '--strict']);
+    await node([toolOf('publint/src/cli.js'), tarball, '--strict']);
   });
 
   test('has types wherever it has code, for every way of importing it', async () => {
-    await node([toolOf('@arethetypeswrong/cli/dist/index.js'), stranger.tarball]);
+    await node([toolOf('@arethetypeswrong/cli/dist/index.js'), tarball]);
   });
 
   test('brings two libraries along, and no emulator, no second Node, no command-line library', async () => {

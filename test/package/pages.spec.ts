@@ -3,15 +3,15 @@ import { readFileSync } from 'node:fs';
 import { readFile, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ReceiveMessageCommand, SendMessageCommand } from '@aws-sdk/client-sqs';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
 import { z } from 'zod';
 import { onceEnvironment } from '../../cli/runner/environment.ts';
 import { startRunner } from '../../cli/runner/runner.ts';
 import { type Block, blocks, root } from '../../scripts/docs/pages.ts';
 import { type LocalAws, scanTable, startLocalAws } from '../../testing/aws/local-aws.ts';
-import { type Installed, installPacked, toolOf } from './installed.ts';
+import { installIn, makeProject, type Project, toolOf } from './installed.ts';
 
-let stranger: Installed;
+let stranger: Project;
 let aws: LocalAws;
 
 const file = (name: string) => join(stranger.folder, 'shown', name);
@@ -23,7 +23,8 @@ function shown(path: string, having: string): readonly Block[] {
 }
 
 beforeAll(async () => {
-  stranger = await installPacked('test/package/project');
+  stranger = await makeProject('stranger');
+  await installIn(stranger, 'test/package/project', inject('tarball'), ['@middy/core', 'zod']);
   for (const name of ['fauxqs', '@dynoxide', 'vitest']) {
     await symlink(toolOf(name), join(stranger.folder, 'node_modules', name));
   }
