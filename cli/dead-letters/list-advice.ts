@@ -83,7 +83,7 @@ function decisionNotes(listing: Listing): readonly string[] {
     );
   if (answerable.length > 1) {
     notes.push(
-      `To answer, add "done" (true or false) and "result" to each line: ${commandOf('redrive', listing, ['--answers dead-letters.jsonl'])}`,
+      `To answer, keep the lines that have "unknownSteps", and add "done":false, or "done":true and a "result". Then run: ${commandOf('redrive', listing, ['--answers dead-letters.jsonl'])}`,
     );
   } else if (first !== undefined) {
     notes.push(`To answer, add ${first.flags} to: ${commandOf('redrive', listing, idFlags([first]))}`);

@@ -28,12 +28,11 @@ export function readAnswerLine(entry: JsonEntry): AnswerLine {
   const { id, scope, key, step, unknownSteps, done }: Record<string, unknown> = JSON.parse(entry.json);
   if (typeof id !== 'string' || id.trim() === '')
     throw new Error('"id" must be the id from dlq export; a key does not say which call you asked about');
-  if (typeof done !== 'boolean')
-    throw new Error('"done" must be true or false, without quotes; remove the line if you do not know yet');
-  const name =
-    step ?? (Array.isArray(unknownSteps) && unknownSteps.length === 1 ? unknownSteps[0] : undefined);
+  const name = step ?? onlyStepOf(unknownSteps);
   if (typeof name !== 'string') throw new Error('"step" must be the name of one step');
   checkStepName(name);
+  if (typeof done !== 'boolean')
+    throw new Error('"done" must be true or false, without quotes; remove the line if you do not know yet');
   return {
     line: entry.line,
     id: id.trim(),
@@ -42,6 +41,19 @@ export function readAnswerLine(entry: JsonEntry): AnswerLine {
     key: typeof key === 'number' ? members.get('key') : textOf(key),
     answer: answerOf(name, done, members.get('result')),
   };
+}
+
+/** The step that a line of the export asks about. */
+function onlyStepOf(unknownSteps: unknown): unknown {
+  if (unknownSteps === null)
+    throw new Error('the export could not read its claim; give "step", or export it again with --table');
+  if (!Array.isArray(unknownSteps)) return undefined;
+  if (unknownSteps.length === 1) return unknownSteps[0];
+  throw new Error(
+    unknownSteps.length === 0
+      ? 'its message has no unknown step; remove the line, or give "step" to answer for another one'
+      : `its message has ${unknownSteps.length} unknown steps; write one line for each, with its name as "step"`,
+  );
 }
 
 function answerOf(name: string, done: boolean, resultJson: string | undefined): StepAnswer {

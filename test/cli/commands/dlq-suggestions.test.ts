@@ -67,6 +67,7 @@ test.each([
     );
     expect({ command, ...answer }).toMatchObject({ code: 0 });
     if (file === undefined) continue;
+    expect(out).toContain('keep the lines that have "unknownSteps"');
     const asking = parseLines(answer.out).filter(({ unknownSteps }) => unknownSteps.length > 0);
     filledIn[file] = savedLines(asking.map((line) => ({ ...line, done: true, result: 1 })));
   }
