@@ -8,6 +8,7 @@ import { type DeadLetterView, errorOf, viewOf } from './dead-letter-view.ts';
 import { unreadNotes } from './next-steps.ts';
 import { uncertainWarning } from './questions.ts';
 import type { RedriveEnd, Redriven, RedriveOptions } from './redrive.ts';
+import { openSteps, stepsForPerson } from './steps.ts';
 
 /** What happened to a message. */
 interface Line extends DeadLetterView {
@@ -39,6 +40,7 @@ export function startReport(options: ReportOptions, queueArgs: string) {
   /** The single message that took the answers. */
   let answered: Redriven | undefined;
   let hasUncheckedSteps = false;
+  let unanswered = 0;
   return {
     isEmpty: () => lines.length === 0,
     /** Returns the progress so far. */
@@ -52,6 +54,7 @@ export function startReport(options: ReportOptions, queueArgs: string) {
         if (options.isForOne) answered = outcome;
         else notesOnAnswers.push(...answerNotes(outcome.answers, dryRun), ...cautionsOf(outcome));
       }
+      if (kind === 'failed' && options.steps === undefined && waitsForAnswer(outcome)) unanswered += 1;
       hasUncheckedSteps ||=
         kind === 'redriven' && line.reason === 'step-unknown' && outcome.claim.status === 'unknown';
       return [lines.length, summaryOf(tally)];
@@ -88,6 +91,7 @@ export function startReport(options: ReportOptions, queueArgs: string) {
       const notes = [
         ...(answered ? notesForOne(answered, dryRun, body === true) : notesForMany(notesOnAnswers)),
         lines.length === 0 ? nothing : summary,
+        ...(unanswered > 1 ? [unansweredNote(unanswered, queueArgs)] : []),
         ...notesOf(queue.name, queueArgs, tally, end, dryRun),
         ...(isCutShort && end.unseen > 0
           ? [`The queue holds about ${end.unseen} more. Run the command again.`]
@@ -110,6 +114,15 @@ export function startReport(options: ReportOptions, queueArgs: string) {
 
 const uncheckedStepsWarning =
   'Messages with the reason step-unknown come back until you answer for their step: give --table, and --step-done, --step-again or --answers.';
+
+function waitsForAnswer({ claim }: Redriven): boolean {
+  return claim.status === 'found' && stepsForPerson(openSteps(claim.row, Date.now())).length > 0;
+}
+
+/** The line of each message names only the flags for that one. */
+function unansweredNote(count: number, queueArgs: string): string {
+  return `${count} messages need an answer. To see how to give them all at once: npx sqs-once dlq list ${queueArgs}`;
+}
 
 function lineOf({ letter, claim, plan, status, error }: Redriven, scope: string | undefined): Line {
   const view = viewOf(letter, claimNameOf(letter, scope), claim, Date.now());

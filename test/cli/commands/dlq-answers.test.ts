@@ -56,6 +56,15 @@ test('each line of a file answers for its message, and the others stay', async (
   expect({ code, left: await road.left() }).toEqual({ code: 2, left: 2 });
 });
 
+test('a redrive that many messages refuse for want of an answer says how to answer for all', async () => {
+  const { road, redrive } = await parked(['a', 'b', 'poison'], shipping({ timeouts: 2 }));
+  const { out } = await dlq(redrive);
+  expect(out).toContain(
+    `2 messages need an answer. To see how to give them all at once: npx sqs-once dlq list ${road.deadLetters.name}`,
+  );
+  expect((await dlq([...redrive, '--limit', '1'])).out).not.toContain('all at once');
+});
+
 test('the same file or flag does not answer for the call that it caused, even if the old dead letter is left', async () => {
   const { work, effects } = shipping({ timeouts: 2 });
   const { road, exported, redrive } = await parked(['a'], { work });
