@@ -93,7 +93,7 @@ interface CommonReceiverOptions<Body> extends SharedOptions {
   readonly methods?: readonly string[];
   /** Whether an answer with this status is recorded and replayed; otherwise its attempt counts as failed: what it collected is discarded and a retry runs again. @default 2xx, 3xx and 4xx are, but not 401, 403, 408, 425 and 429 */
   readonly record?: (status: number) => boolean;
-  /** How long answers are replayed, at least 1. Your sender's retry schedule may outlast the default. @default 86,400, one day */
+  /** How long answers are replayed, 1 to 157,680,000 (5 years). Your sender's retry schedule may outlast the default. @default 86,400, one day */
   readonly retentionSeconds?: number;
   /**
    * The largest body, in bytes, as sent and after decompression: 0 to 1,073,741,824. A larger one gets 413.

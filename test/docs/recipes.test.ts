@@ -24,9 +24,8 @@ const services = createServer((request, response) => {
   request.on('end', () => {
     const [status, body] = objects.get(target) ?? [];
     if (status !== undefined) return void response.writeHead(status).end(body);
-    const isObject = target.startsWith('GET /');
-    response.setHeader('content-type', isObject ? 'text/plain' : 'application/json');
-    response.end(isObject ? 'what was uploaded' : '{"executionArn":"arn:x","startDate":0,"MessageId":"m"}');
+    response.setHeader('content-type', 'application/json');
+    response.end('{"executionArn":"arn:x","startDate":0,"MessageId":"m"}');
   });
 });
 
@@ -35,7 +34,7 @@ let aws: LocalAws;
 beforeAll(async () => {
   aws = await startLocalAws();
   await new Promise<void>((resolve) => services.listen(0, '127.0.0.1', resolve));
-  for (const table of ['search-index', 'revenue']) await aws.createTable(table, 'id');
+  await aws.createTable('search-index', 'id');
   const tableName = await aws.createClaimTable();
   const endpoint = `http://127.0.0.1:${(services.address() as AddressInfo).port}`;
   const environment = {
@@ -66,44 +65,9 @@ const notification = (message: object) => ({
   Signature: String(Math.random()),
 });
 
-const upload = { eventSource: 'aws:s3', eventName: 'ObjectCreated:Put', eventTime: '2026-12-01T00:00:00Z' };
-
 test.each([
-  [
-    'SNS',
-    0,
-    notification({ orderId: 'o-1', title: 'cups' }),
-    () => item('search-index', 'o-1'),
-    { text: 'cups' },
-  ],
-  [
-    'EventBridge',
-    2,
-    { id: 'event-1', source: 'shop', 'detail-type': 'OrderPlaced', detail: { orderId: 'o-1', amount: 12 } },
-    () => item('revenue', 'total'),
-    { amount: 12 },
-  ],
-  [
-    'S3',
-    3,
-    {
-      Records: [
-        { ...upload, s3: { bucket: { name: 'uploads' }, object: { key: 'my+file.txt', sequencer: '1' } } },
-      ],
-    },
-    () => item('search-index', 'my file.txt'),
-    { text: 'what was uploaded' },
-  ],
-])('%s', async (_, place, body, done, expected) => {
-  const { handler } = await import(program(place));
-  const answers = await redeliver(handler, sqsEvent([{ body }]), 2);
-  expect(answers).toEqual([{ batchItemFailures: [] }, { batchItemFailures: [] }]);
-  expect(await done()).toMatchObject(expected);
-});
-
-test.each([
-  ['e-mail', 4, { userId: 'u-1', email: 'ann@example.com' }, 'POST /v2/email/outbound-emails'],
-  ['Step Functions', 5, { orderId: 'o-1' }, 'AWSStepFunctions.StartExecution'],
+  ['e-mail', 1, { userId: 'u-1', email: 'ann@example.com' }, 'POST /v2/email/outbound-emails'],
+  ['Step Functions', 2, { orderId: 'o-1' }, 'AWSStepFunctions.StartExecution'],
 ])('%s is asked once', async (_, place, body, call) => {
   const { handler } = await import(program(place));
   await redeliver(handler, sqsEvent([{ body }]), 2);
@@ -111,7 +75,7 @@ test.each([
 });
 
 test("SNS with a key of one's own applies a second update, and skips a late copy of the first", async () => {
-  const { handler } = await import(program(1));
+  const { handler } = await import(program(0));
   const first = { updateId: 'u-1', customerId: 'c-1', name: 'Ann' };
   for (const update of [first, { ...first, updateId: 'u-2', name: 'Anna' }, first]) {
     expect(await handler(sqsEvent([{ body: notification(update) }]))).toEqual({ batchItemFailures: [] });
@@ -133,7 +97,7 @@ describe('a pointer to S3', () => {
   });
 
   async function deliver(body: unknown, messageId: string = crypto.randomUUID()) {
-    const { handler } = await import(program(6));
+    const { handler } = await import(program(3));
     const { batchItemFailures } = await handler(sqsEvent([{ body, messageId }], { queue: 'reports' }));
     const { Messages = [] } = await aws
       .sqs()

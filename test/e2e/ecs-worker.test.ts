@@ -57,7 +57,7 @@ test('does the work, deletes a duplicate and parks poison with its attributes', 
   timeout: 60_000,
 }, async () => {
   const order = { orderId: 'w-1', title: 'mugs' };
-  const { queueUrl, deadLetterQueueUrl } = await startWorker('work', program(7), [order, order, {}]);
+  const { queueUrl, deadLetterQueueUrl } = await startWorker('work', program(4), [order, order, {}]);
   await vi.waitFor(async () => expect(await messagesIn(queueUrl)).toBe(0), 50_000);
   const { Items } = await aws.dynamo().send(new ScanCommand({ TableName: 'search-index' }));
   expect(Items).toContainEqual({ id: { S: 'w-1' }, text: { S: 'mugs' } });
@@ -67,7 +67,7 @@ test('does the work, deletes a duplicate and parks poison with its attributes', 
 test('hides a slow message, finishes it after SIGTERM and keeps a failed one', {
   timeout: 60_000,
 }, async () => {
-  const file = program(7);
+  const file = program(4);
   const waitForStdin = `if (!body.title) throw new Error('no title');
     console.log('started');
     await process.stdin.toArray();`;

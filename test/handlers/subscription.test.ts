@@ -1,5 +1,8 @@
 // The subscription recipe, from a request that the package `stripe` signs to the row and the notice.
+import { execFile } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { promisify } from 'node:util';
 import { GetItemCommand } from '@aws-sdk/client-dynamodb';
 import { DeleteMessageCommand, ReceiveMessageCommand } from '@aws-sdk/client-sqs';
 import fc from 'fast-check';
@@ -7,6 +10,7 @@ import Stripe from 'stripe';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { onceEnvironment } from '../../cli/runner/environment.ts';
 import { toSqsRecord } from '../../lib/index.ts';
+import { root } from '../../scripts/docs/pages.ts';
 import type { QueuePair } from '../../testing/aws/queues.ts';
 import { httpEvent, type LocalAws, startLocalAws } from '../../testing/index.ts';
 
@@ -127,4 +131,17 @@ test('in any order, the row ends at the newest event', { timeout: 120_000 }, asy
     }),
     { numRuns: 8 },
   );
+});
+
+test("the recipe's script sends a newer and an older event", { timeout: 120_000 }, async () => {
+  const page = readFileSync(`${root}/docs/recipes.md`, 'utf8');
+  const [, printed = ''] = /^\/\/ try-webhook\.js\n(.*?)^```/ms.exec(page) ?? [];
+  const script = printed.replace("'sqs-once/testing'", "'./testing/index.ts'");
+  await promisify(execFile)(process.execPath, ['--input-type=module', '--eval', script], { cwd: root });
+
+  const { handler } = await import('../../handlers/update-subscription.ts');
+  const Records = (await take(changes.queueUrl)).map((message) => toSqsRecord(message, changes.queueArn));
+  expect(Records).toHaveLength(2);
+  expect(await handler({ Records })).toEqual({ batchItemFailures: [] });
+  expect(await statusOf('sub_1')).toBe('active');
 });
