@@ -1,12 +1,14 @@
 import { type Cause, clientsOf, hasSign, matches, valuesAt } from './clients.ts';
 import { httpStatusesOf } from './reply.ts';
+import { returnedErrorOf } from './returned-error.ts';
 
 const mostCauses = 20;
 
 /** What is right behind an error: its `cause`, the `errors` of an `AggregateError`, and what its client keeps elsewhere. */
 export function directCausesOf(error: Cause): readonly unknown[] {
   const { cause, errors } = error;
-  const all = new Set([cause, ...(Array.isArray(errors) ? errors : []), ...valuesAt(error, 'causes')]);
+  const elsewhere = [...valuesAt(error, 'causes'), returnedErrorOf(error)];
+  const all = new Set([cause, ...(Array.isArray(errors) ? errors : []), ...elsewhere]);
   return [...all].filter((next) => next !== undefined && next !== null);
 }
 

@@ -1,5 +1,5 @@
 // All that we know of single clients. The other files of this folder hold the rules that apply to every client.
-// `npm run test:clients` tries the real packages.
+// `npm run test:clients` tries the real packages that docs/clients.md lists.
 
 /** What an error, or one of its causes, says about its kind. HTTP clients and SDKs add fields of their own. */
 export type Cause = Readonly<Record<string, unknown>>;
@@ -39,6 +39,9 @@ interface Client extends Places, Signs {
   readonly droppedStatus?: number;
 }
 
+/** The messages of `fetch`, in a client that has dropped their causes. */
+const noAnswer = /^(\w+: )?(fetch failed|terminated|The operation was aborted due to timeout)$/;
+
 const clients: readonly Client[] = Object.values<Client>({
   fetch: {
     responses: ['response'],
@@ -63,6 +66,10 @@ const clients: readonly Client[] = Object.values<Client>({
     ],
     broken: /^ERR_READING_RESPONSE_STREAM$/,
   },
+  undici: { retried: /^UND_ERR_REQ_RETRY$/ },
+  // A client may keep only the message of the parser's error.
+  json: { quotes: /(?<=Unexpected token) '.{1,2}', .{1,60}(?= is not valid JSON)/gs },
+  graphqlRequest: { quotes: /: \{"response":.*/s },
   gaxios: { earlierRequests: ['config.retryConfig.currentRetryAttempt'] },
   superagent: { earlierRequests: ['retries', 'response.redirects'] },
   aws: {
@@ -83,15 +90,25 @@ const clients: readonly Client[] = Object.values<Client>({
   // Only the classes of these errors have telling names, and a minifier renames classes.
   openAi: { broken: /^(Connection error|Request timed out)\.$/ },
   resend: { broken: /^Unable to fetch data\. The request could not be resolved/ },
-  // Resend and Supabase return `{ data: null, error }`.
-  returnedError: { when: ['data', /^null$/], causes: ['error'] },
+  // Without a response it makes up the status 400, and has the connection's code as its message.
+  mailgun: {
+    when: ['type', /^MailgunAPIError$/],
+    unconnected: /^(ECONNREFUSED|ENOTFOUND|EAI_AGAIN)$/,
+    broken: /^(?!ECONNREFUSED|ENOTFOUND|EAI_AGAIN)(E[A-Z]{4,}|[A-Z]{3,}_\w+)$/,
+  },
+  postmark: { when: ['statusCode', /^0$/], broken: noAnswer },
+  supabase: { when: ['code', /^$/], broken: noAnswer },
+  supabaseAuth: { when: ['name', /^AuthRetryableFetchError$/], broken: noAnswer },
+  supabaseFunctions: { when: ['name', /^Functions\w+Error$/], causes: ['context'] },
+  supabaseStorage: { causes: ['originalError'] },
   // No connection, too many of them, a shutdown or a start, and a session that was idle for too long.
   postgres: { unavailable: /^(0800[01346]|53300|57P0[1235]|25P03)$/ },
   pg: {
     unconnected:
       /^(timeout expired|timeout exceeded when trying to connect|Connection terminated due to connection timeout)$/,
+    // Knex puts the query before the message.
     broken:
-      /^(Connection terminated unexpectedly|Client has encountered a connection error and is not queryable|Query read timeout)$/,
+      /(^| - )(Connection terminated unexpectedly|Client has encountered a connection error and is not queryable|Query read timeout)$/,
   },
   postgresJs: { broken: /^CONNECTION_CLOSED$/, unavailable: /^CONNECT_TIMEOUT$/ },
   // PgBouncer has one code for everything, and PostgreSQL uses it for a wrong number of parameters.
@@ -118,10 +135,14 @@ const clients: readonly Client[] = Object.values<Client>({
       /(?<=^.{0,300}` invocation)(:| in)\n[^{]*\{.*\n(?=\n)|(?<=Invalid value for argument `\w+`:).*?(?= Expected|$)/gs,
   },
   ioredis: {
-    broken: /^(Connection is closed\.|Command timed out|Reached the max retries per request limit)/,
+    broken:
+      /^(Connection is closed\.|Command (timed out|aborted due to connection close)|Reached the max retries per request limit)/,
     unavailable: /^(Stream isn't writeable|LOADING |CLUSTERDOWN )/,
   },
+  nodeRedis: { broken: /^Socket closed unexpectedly$/ },
   mongoDb: {
+    // It retries a write by default, and the error of a refused connection does not show the first try.
+    retried: /^Mongo\w+Error$/,
     broken: /^MongoNetworkError$/,
     unavailable: /^Mongo(ServerSelection|oseServerSelection|PoolCleared)Error$/,
   },

@@ -62,6 +62,8 @@ function ownEvidence(cause: Cause, outer: Cause, behind: readonly unknown[]): Ev
   const { syscall, name, code } = cause;
   const statuses = httpStatusesOf(cause);
   if (!statuses.every((status) => isRefusal(status, cause, outer))) return 'maybe-done';
+  // A connection that broke brought no status, so the client has made this one up.
+  if (statuses.length > 0 && hasSign(cause, 'broken')) return 'maybe-done';
   if (syscall !== undefined) return failedToConnect(cause) ? 'not-done' : 'maybe-done';
   if (matches(unconnected, code) || hasCodeFor(cause, 'unconnected')) return 'not-done';
   // A reply that came unasked, as the connection closed, refuses nothing.

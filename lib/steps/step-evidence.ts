@@ -3,6 +3,7 @@ import type { Reconciled } from '../api/step.ts';
 import { handled } from '../core/handled.ts';
 import { isCutOff, kindsOf } from '../foreign-errors/causes.ts';
 import { provesNotDone } from '../foreign-errors/not-done.ts';
+import { isFailedResponse, returnedErrorOf } from '../foreign-errors/returned-error.ts';
 import type { Step } from './step-options.ts';
 import { warnOfStep } from './step-warnings.ts';
 
@@ -16,10 +17,8 @@ export async function resultOfWork({ label, atMostOnce }: Step, work: () => unkn
   if (end.status === 'threw') throw end.error;
   const { value } = end;
   // `fetch` returns for a 503 too. A step that passed its response on would be done, with the result `{}`.
-  if (Object.prototype.toString.call(value) === '[object Response]' && (value as Response).status >= 400) {
-    const { status } = value as Response;
-    throw new Error(`the step returned a response with status ${status}`, { cause: value });
-  }
+  if (isFailedResponse(value))
+    throw new Error(`the step returned a response with status ${value.status}`, { cause: value });
   const reported = reportedError(label, value);
   if (reported === undefined) return value;
   if (atMostOnce) throw reported;
@@ -30,8 +29,9 @@ export async function resultOfWork({ label, atMostOnce }: Step, work: () => unkn
 /** Resend and Supabase fail by returning `{ data: null, error }`. Supabase has the HTTP status beside them. */
 function reportedError(label: string, value: unknown): Error | undefined {
   try {
-    const { data, error, status } = Object(value);
-    if (data !== null || !error) return undefined;
+    const result = Object(value);
+    if (returnedErrorOf(result) === undefined) return undefined;
+    const { error, status } = result;
     return Object.assign(new Error(`${label} returned { data: null, error }`, { cause: value }), {
       code: error.code,
       statusCode: error.statusCode ?? error.status ?? status,

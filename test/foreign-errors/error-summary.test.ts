@@ -52,6 +52,26 @@ test.each([
   }
 });
 
+test.each([
+  [
+    'GraphQL Error (Code: 502): {"response":{"status":502},"request":{"variables":{"card":"secret"}}}',
+    'GraphQL Error (Code: 502)',
+  ],
+  [
+    `no user: Unexpected token '<', "<p>secret" is not valid JSON`,
+    'no user: Unexpected token is not valid JSON',
+  ],
+  [
+    `Unexpected token 's', ..."1,\n"card": secret}"... is not valid JSON`,
+    'Unexpected token is not valid JSON',
+  ],
+])('the data that a client quotes is left out: %s', (text, kept) => {
+  expect(toError(new Error(text))).toMatchObject({
+    message: kept,
+    stack: expect.not.stringContaining('secret'),
+  });
+});
+
 test('an error that loses its URL keeps its class and hidden fields, and the original stays whole', () => {
   const thrown = Object.defineProperty(new GatewayError('https://a.example/secret'), 'response', {
     value: 7,

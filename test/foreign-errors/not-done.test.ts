@@ -7,6 +7,7 @@ const response = (status: number, headers = {}) => new Response(null, { status, 
 const refused = error({ code: 'ECONNREFUSED', syscall: 'connect' });
 const reset = error({ code: 'ECONNRESET' });
 const connectTimeout = error({ code: 'ETIMEDOUT', syscall: 'connect' });
+const mailgun = (message: string) => error({ type: 'MailgunAPIError', status: 400, message });
 const circle = error({ status: 400 });
 circle.cause = circle;
 
@@ -32,6 +33,9 @@ test.each(
     'an SMTP refusal': error({ responseCode: 550, command: 'RCPT TO' }),
     'throttling by S3': error({ name: 'SlowDown', $metadata: { httpStatusCode: 503, attempts: 1 } }),
     'a returned refusal': { data: null, error: { statusCode: 422 } },
+    'a returned refusal beside empty data': { data: { user: null }, error: error({ status: 429 }) },
+    'a refusal by Mailgun': mailgun('Bad Request'),
+    'Mailgun, with no connection': mailgun('ECONNREFUSED'),
     RetryLaterError: new RetryLaterError({ afterSeconds: 1 }),
     PoisonMessageError: new PoisonMessageError('no address'),
   }),
@@ -66,6 +70,11 @@ test.each(
       config: { signal: AbortSignal.abort(refused) },
     }),
     'a retried request': error({ name: 'ThrottlingException', $metadata: { attempts: 2 } }),
+    'the last retry of undici': error({ code: 'UND_ERR_REQ_RETRY', statusCode: 429 }),
+    'a write that MongoDB may have retried': error({ name: 'MongoServerSelectionError', cause: refused }),
+    'the 400 that Mailgun makes of a reset': mailgun('ECONNRESET'),
+    'the 400 that Mailgun makes of a timeout': mailgun('ECONNABORTED'),
+    'the 400 that Mailgun makes of a broken reply': mailgun('HPE_INVALID_CONSTANT'),
     'a redirect': error({ response: { status: 404, redirected: true } }),
     "a database's numeric code": error({ code: 402 }),
     "an HTTP client's responseCode": error({ responseCode: 500 }),

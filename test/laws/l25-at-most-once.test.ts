@@ -75,6 +75,12 @@ describe.each<[string, (status: number) => unknown]>([
   ['fetch', (status) => new Response(null, { status })],
   ['Resend', (statusCode) => ({ data: null, error: { statusCode } })],
   ['Supabase', (status) => ({ data: null, error: { code: 'PGRST000' }, status })],
+  ['Supabase Auth', (status) => ({ data: { user: null, session: null }, error: httpError(status) })],
+  ['a client with undefined for null', (status) => ({ data: undefined, error: { status } })],
+  [
+    'a client with its response',
+    (status) => ({ error: { message: 'no' }, response: new Response(null, { status }) }),
+  ],
 ])('a failure that is returned counts as thrown: %s', (_, failure) => {
   test('503', () => expectUnknown(booking(() => failure(503))));
 

@@ -67,6 +67,9 @@ test.each([
 test.each([
   { data: null, error: null },
   { data: [], error: {} },
+  { data: { id: 7, note: null }, error: 'partly' },
+  { error: 'declined' },
+  { error: 'declined', response: { status: 402 } },
   { at: new Date(0), url: new URL('https://example.com') },
   Object.assign(new Map(), { toJSON: () => [] }),
 ])('a sound result gets no warning: %j', async (result) => {
