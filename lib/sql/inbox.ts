@@ -35,7 +35,7 @@ export interface SqlInbox {
    * Runs `work` and stores its result, both in your transaction. If that was committed before for this key and name, it
    * returns the stored result and does not run `work`. Let every error from it roll the transaction back.
    *
-   * @param name 1 to 128 characters, without `=` and control characters, and unique in the handler
+   * @param name 1 to 128 characters, without control characters, and unique in the handler
    * @param sql the transaction that `work` uses, through an adapter such as {@link fromPg}
    * @returns the result after JSON, also on the first run. It may have up to 64 KiB.
    * @throws ConfigurationError if the table is missing, and under `claim: 'with-commit'`

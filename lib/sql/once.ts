@@ -47,11 +47,12 @@ export async function runOnce(
   const label = `inbox.once ${shown(name)}`;
   const refuse = (error: Error) => interruptions.add({ kind: 'failed', error });
   const entry = newEntry(claimed, name);
-  const reserved = await reserveEntry(table, sql, entry, claimed).catch((error) => {
-    interruptions.unstarted.set(name, error);
+  const noteFailedStatement = (error: unknown): never => {
+    interruptions.unfinished.set(name, error);
     throw error;
-  });
-  interruptions.unstarted.delete(name);
+  };
+  const reserved = await reserveEntry(table, sql, entry, claimed).catch(noteFailedStatement);
+  interruptions.unfinished.delete(name);
   if (reserved.status === 'skip') return decodeResult(reserved.result);
   if (reserved.status !== 'run') throw refuse(refusalError(reserved.status, label, entry.id));
 
@@ -67,7 +68,7 @@ export async function runOnce(
     );
   }
   warnOfGarbledResult(label, result);
-  if (!(await table.storeResult(sql, entry, encoded.result ?? ''))) {
+  if (!(await table.storeResult(sql, entry, encoded.result ?? '').catch(noteFailedStatement))) {
     throw refuse(
       new StepUsageError(
         `the transaction of ${label} was rolled back while its work ran, so later statements may have committed alone; check your data, await inbox.once, and let SQL errors leave the work`,

@@ -23,8 +23,8 @@ export interface Interruption {
  */
 export class Interruptions {
   readonly all: Interruption[] = [];
-  /** Inbox work that the database kept from starting, by name. The handler may still retry its transaction. */
-  readonly unstarted = new Map<string, unknown>();
+  /** Inbox work for which a statement of ours failed, by name. The handler may still retry its transaction. */
+  readonly unfinished = new Map<string, unknown>();
 
   /** Returns the error, for the caller to throw. */
   add(interruption: Interruption): unknown {
@@ -53,8 +53,8 @@ export class Interruptions {
 }
 
 /** How an attempt ends: a handler that returned after an interruption has not done its work. */
-export function failIfInterrupted(handler: Handled, { all, unstarted }: Interruptions): Handled {
-  if (handler.status === 'threw' || all.length + unstarted.size === 0) return handler;
-  const [error] = [...all.map((one) => one.error), ...unstarted.values()];
+export function failIfInterrupted(handler: Handled, { all, unfinished }: Interruptions): Handled {
+  if (handler.status === 'threw' || all.length + unfinished.size === 0) return handler;
+  const [error] = [...all.map((one) => one.error), ...unfinished.values()];
   return { status: 'threw', error };
 }

@@ -16,6 +16,12 @@ afterAll(() => pglite.close());
 const save = (attempt: Attempt, work: () => unknown = ignore, within = inbox) =>
   pglite.transaction((tx) => within.once(attempt, 'save dGVh==', fromPg(tx), work));
 
+/** The database fails the statement that follows the work. */
+const saveWithoutResult = (attempt: Attempt) =>
+  pglite.transaction((tx) =>
+    inbox.once(attempt, 'save', fromPg(tx), () => tx.exec('SET TRANSACTION READ ONLY').then(ignore)),
+  );
+
 type Handler = (attempt: Attempt, job: StepJob) => Promise<unknown>;
 
 async function rowAfter(handler: Handler, setup: Setup = {}) {
@@ -30,6 +36,7 @@ describe.each<[string, Handler]>([
   ['cancelled', (attempt, { w }) => save(attempt, () => w.clock.pass(9_600).then(throwing('cancelled')))],
   ['is missing', (attempt) => save(attempt, ignore, unmigrated)],
   ['cannot be stored', (attempt) => save(attempt, () => 1n)],
+  ['read-only transaction', saveWithoutResult],
   ['used twice', (attempt) => save(attempt).then(() => save(attempt))],
   ['not in a transaction', (attempt) => inbox.once(attempt, 'save', fromPg(pglite), ignore)],
   ['as its name', (attempt) => inbox.once(attempt, '', fromPg(pglite), ignore)],
