@@ -48,7 +48,8 @@ export async function sendMail(
 
 function post(url: string, body: object, signal: AbortSignal): Promise<Response> {
   const headers = { 'content-type': 'application/json' };
-  return call(url, { method: 'POST', headers, body: JSON.stringify(body) }, signal);
+  // After a redirect, a refused connection would look as if nothing had been sent.
+  return call(url, { method: 'POST', headers, body: JSON.stringify(body), redirect: 'manual' }, signal);
 }
 
 async function call(url: string | URL, request: RequestInit, attemptSignal: AbortSignal): Promise<Response> {
