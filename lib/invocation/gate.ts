@@ -24,8 +24,13 @@ export interface Gate {
   inside<Result>(userCode: () => Result): Result;
 }
 
+/**
+ * The gates whose user code is running. They share one storage: a nested consumer makes a gate for each event, and
+ * Node.js 22 keeps every storage for good and visits it for each new promise.
+ */
+const within = new AsyncLocalStorage<readonly Gate[]>();
+
 export function createGate(): Gate {
-  const within = new AsyncLocalStorage<true>();
   const running: Record<Mode, Set<Place>> = { beside: new Set(), alone: new Set() };
   /** Those that wait, in order. */
   const waiting: Record<Mode, (() => void)[]> = { beside: [], alone: [] };
@@ -77,13 +82,14 @@ export function createGate(): Gate {
     });
   }
 
-  return {
-    inside: (userCode) => within.run(true, userCode),
+  const gate: Gate = {
+    inside: (userCode) => within.run([...(within.getStore() ?? []), gate], userCode),
     enter(mode, invocation) {
-      if (within.getStore()) return () => {};
+      if (within.getStore()?.includes(gate)) return () => {};
       return waiting.alone.length === 0 && isFree(mode) ? take(mode, invocation) : waitFor(mode, invocation);
     },
   };
+  return gate;
 }
 
 /** The gate of this process, or of this worker thread. */
