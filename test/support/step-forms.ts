@@ -17,6 +17,7 @@ export const queueForms = [
   'whole event',
   'failure list',
   'wrapHandler',
+  'perRecord',
 ] as const;
 export const requestForms = ['receiveOnce', 'eachRequest'] as const;
 export const forms = [...queueForms, ...requestForms];
@@ -54,8 +55,9 @@ export function stepJob(handler: (attempt: Attempt) => unknown, setup: Setup = {
       }
       return { batchItemFailures };
     };
-    if (form === 'wrapHandler') {
-      const lambda = wrapHandler(w.options(all), (event: { Records: SqsRecord[] }, _: unknown) =>
+    if (form === 'wrapHandler' || form === 'perRecord') {
+      const wrapping = { ...w.options(all), perRecord: form === 'perRecord' };
+      const lambda = wrapHandler(wrapping, (event: { Records: SqsRecord[] }, _: unknown) =>
         handleEvent(event),
       );
       return (records, context) => lambda({ Records: [...records] }, context);
