@@ -47,6 +47,9 @@ export interface CrashRound {
  * Runs a test once without a crash, and then once for each {@link CrashPoint} that the handler passed. Make your fakes
  * inside `round`, so that each round starts afresh. Returns the points that were tried.
  *
+ * A crash cannot stop a call that runs beside its point. With several messages, or steps side by side, let your fakes take
+ * effect before their first timer. Otherwise a call of the dead worker can land after the next worker's `reconcile`.
+ *
  * @throws Error that names the point, with what `round` threw as its cause
  * @example
  * ```ts
