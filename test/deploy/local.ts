@@ -11,18 +11,21 @@
  * switched on by hand for the doctor, who then has nothing to say), host names of function URLs
  * (served under a path).
  *
- * Without Python 3.10 or PyPI it says so and ends with 0; that is not a pass, and it says that too.
+ * It needs Python 3.10, and PyPI for its first run.
  */
 import assert from 'node:assert/strict';
 import { Cdk, type Context } from './cdk.ts';
 import { Deployment } from './deployment.ts';
 import { holdDoctor } from './doctor/check.ts';
 import { runExample } from './example.ts';
-import { CannotRun, type Ministack, startMinistack } from './ministack.ts';
+import { type Ministack, startMinistack } from './ministack.ts';
 import { rehearse, rehearseInterrupted } from './rehearsal.ts';
 import { sideBySide, step } from './step.ts';
 
 async function main(): Promise<void> {
+  // A profile or an endpoint could lead to a real account. The stand-in would pass them on to its functions.
+  for (const name of Object.keys(process.env)) if (name.startsWith('AWS_')) delete process.env[name];
+  process.env.AWS_EC2_METADATA_DISABLED = 'true';
   const ministack = await startMinistack();
   try {
     await check(ministack);
@@ -39,12 +42,9 @@ async function check({ endpoint }: Ministack): Promise<void> {
     AWS_SECRET_ACCESS_KEY: 'local',
     AWS_REGION: 'us-east-1',
     AWS_DEFAULT_REGION: 'us-east-1',
-    AWS_EC2_METADATA_DISABLED: 'true',
     CDK_DISABLE_CLI_TELEMETRY: 'true',
     CDK_DISABLE_VERSION_CHECK: 'true',
   };
-  // A profile or the endpoint of a single service could lead to a real account.
-  for (const name of Object.keys(process.env)) if (name.startsWith('AWS_')) delete process.env[name];
   Object.assign(process.env, surroundings);
   const context = { plainAlarms: 'true' };
   const cdk = new Cdk({ file: 'test/deploy/app.ts', assembly: 'cdk.out/deploy' }, surroundings);
@@ -72,11 +72,4 @@ async function checkLastingStack(cdk: Cdk, context: Context, endpoint: string): 
   deployment.outside.close();
 }
 
-main().catch((error: unknown) => {
-  if (error instanceof CannotRun) {
-    console.log(`deploy check did not run: ${error.message}. This is not a pass.`);
-    return;
-  }
-  console.error(error);
-  process.exitCode = 1;
-});
+await main();

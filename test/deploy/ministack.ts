@@ -14,9 +14,6 @@ const home = join('node_modules', '.cache', 'sqs-once', `ministack-${version}`);
 const venv = join(home, 'venv');
 const bin = join(venv, process.platform === 'win32' ? 'Scripts' : 'bin');
 
-/** A missing tool of the machine, not a fault of the product: the check does not run. */
-export class CannotRun extends Error {}
-
 /** A whole AWS on loopback, or so much of it as this check needs. */
 export interface Ministack {
   readonly endpoint: string;
@@ -31,7 +28,15 @@ export async function startMinistack(): Promise<Ministack> {
   // Functions are unpacked there, below our node_modules. So they find an SDK outside their bundle, as on Lambda.
   const TMPDIR = await mkdtemp(resolve(home, 'functions-'));
   const child = spawnGuarded(join(bin, 'ministack'), [], {
-    env: { ...process.env, BIND_HOST: '127.0.0.1', GATEWAY_PORT: String(port), PATH: withOurNode(), TMPDIR },
+    env: {
+      ...process.env,
+      BIND_HOST: '127.0.0.1',
+      GATEWAY_PORT: String(port),
+      // This listener would not keep to BIND_HOST.
+      IOT_MTLS_ENABLED: '0',
+      PATH: withOurNode(),
+      TMPDIR,
+    },
     stdio: ['ignore', log.fd, log.fd],
   });
   const endpoint = `http://127.0.0.1:${port}`;
@@ -64,7 +69,7 @@ async function installMinistack(): Promise<void> {
       `ministack==${version}`,
     ]);
   } catch (error) {
-    throw new CannotRun(`ministack ${version} could not be installed from PyPI: ${lastLine(error)}`);
+    throw new Error(`ministack ${version} could not be installed from PyPI: ${lastLine(error)}`);
   }
 }
 
@@ -77,11 +82,11 @@ async function findPython(): Promise<string> {
     );
     if (found) return name;
   }
-  throw new CannotRun('there is no Python 3.10 or newer on the PATH');
+  throw new Error('there is no Python 3.10 or newer on the PATH');
 }
 
 async function untilItAnswers(url: string, exitCode: () => number | null): Promise<void> {
-  for (let tries = 0; tries < 100; tries += 1) {
+  for (let tries = 0; tries < 600; tries += 1) {
     if (exitCode() !== null) throw new Error(`ministack ended with ${exitCode()}; see ${home}/ministack.log`);
     const up = await answers(url).then(
       () => true,
@@ -90,7 +95,7 @@ async function untilItAnswers(url: string, exitCode: () => number | null): Promi
     if (up) return;
     await new Promise((resolve) => setTimeout(resolve, 200));
   }
-  throw new Error(`ministack did not answer within 20 s; see ${home}/ministack.log`);
+  throw new Error(`ministack did not answer within 2 minutes; see ${home}/ministack.log`);
 }
 
 function freePort(): Promise<number> {
