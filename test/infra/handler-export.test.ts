@@ -15,6 +15,7 @@ const folder = mkdtempSync(resolve('cdk.out/exports-'));
 writeFileSync(join(folder, 'package.json'), '{}');
 writeFileSync(join(folder, 'module.ts'), 'export const handler = () => {};');
 writeFileSync(join(folder, 'other.ts'), 'export const other = () => {};');
+writeFileSync(join(folder, 'package.ts'), "export * from 'a-package';");
 writeFileSync(join(folder, 'common.cjs'), 'exports.handler = () => {};');
 afterAll(() => rmSync(folder, { recursive: true }));
 
@@ -40,8 +41,14 @@ it.each([
   ['export type handler = () => void;', 'nothing'],
   ['export const Handler = () => {}; // export { handler }', 'Handler'],
   ["export * from './other.ts';", 'other'],
+  ["export * from './common.cjs';", 'nothing'],
 ])('refuses %s', (source, exported) => {
   expect(refusal(checking(source))).toContain(`does not export handler; it exports ${exported}.`);
+});
+
+it('refuses a default export in the format CJS, where Lambda does not look into it', () => {
+  const build = checking('export default { handler() {} };', {}, { format: OutputFormat.CJS });
+  expect(refusal(build)).toContain('it exports default.');
 });
 
 it.each<Parameters<typeof checking>>([
@@ -50,7 +57,9 @@ it.each<Parameters<typeof checking>>([
   ["export * from './module.ts';"],
   ["export * from 'a-package';"],
   ["export * from './common.cjs';", {}, { format: OutputFormat.CJS }],
+  ["export * from './package.ts';"],
   ['exports.handler = () => {};'],
+  ['export const other = 1; module.exports = { handler() {} };', {}, { format: OutputFormat.CJS }],
   ['export const orders = { pay() {} };', { handler: 'index.orders.pay' }],
   ['export const wrapped = () => {};', { handler: '/opt/nodejs/monitor.handler' }],
   ['export const main = () => {};', {}, { footer: 'export { main as handler };' }],
