@@ -64,7 +64,7 @@ export interface BundledFunctionProps {
   readonly removalPolicy?: RemovalPolicy;
   /**
    * Options for esbuild, over ours. In an ES module, CommonJS packages get `require`, `__dirname` and `__filename`,
-   * unless your `banner` declares them.
+   * unless your `banner` declares them. A package that reads `__dirname` through `eval` needs the format CJS.
    * @default - an ES module for the runtime's Node, not minified; the SDK comes with Lambda's runtime
    */
   readonly bundling?: BundlingOptions;

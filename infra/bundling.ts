@@ -29,13 +29,15 @@ function withCommonJsNames(options: BundlingOptions): BundlingOptions {
     ...options,
     banner: provides(banner, 'require') ? banner : declareRequire + banner,
     define: { ...Object.fromEntries(paths), ...options.define },
+    // For a target before ES2020, esbuild would make `import.meta` an empty object.
+    esbuildArgs: { '--supported:import-meta': 'true', ...options.esbuildArgs },
   };
 }
 
 const stringsAndComments = /(['"`])(?:\\.|(?!\1)[^\\])*\1|\/\*.*?\*\/|\/\/[^\n]*/gs;
 
-/** Whether a banner sets a name itself: its code has the name, and does not only call it or read a member. */
+/** Whether a banner sets a name itself: its code has the name, and does not only use it or have it as a key. */
 function provides(banner: string, name: string): boolean {
   const code = banner.replace(stringsAndComments, ' ');
-  return new RegExp(String.raw`\bfunction\s+${name}\b|\b${name}\b(?!\s*[(.])`).test(code);
+  return new RegExp(String.raw`\bfunction\s+${name}\b|(?<!typeof\s+)\b${name}\b(?!\s*[(.:])`).test(code);
 }

@@ -33,6 +33,7 @@ it.each([
   "/* We require credit, and don't set __dirname. */ // const require = 1",
   '#!/usr/bin/env node',
   "require('node:os'); const note = 'require = 1';",
+  'globalThis.loaded = { require: typeof require, __dirname: typeof __dirname };',
   `${create} const require = createRequire(import.meta.url);`,
   `${create} const url = 'file://' + import.meta.filename, require = createRequire(url);`,
   `${create} globalThis.require ??= createRequire(import.meta.url);`,

@@ -10,6 +10,7 @@ const steps = ['book a', 'mail a'];
 test.each<[name: string, file: string, bundling: BundlingOptions, effects: string[]]>([
   ['the defaults', 'orders.ts', {}, steps],
   ['a dependency that uses __dirname', 'with-dirname.ts', {}, ['index.mjs']],
+  ['__dirname and an old target', 'with-dirname.ts', { target: 'es2019' }, ['index.mjs']],
   ['the format CJS', 'orders.ts', { format }, steps],
   ['the format CJS, Middy and pg', 'with-pg.ts', { format }, ['"orders"']],
   ['a banner and pg', 'with-pg.ts', { banner: '/* licence */' }, ['"orders"']],
