@@ -37,6 +37,8 @@ jobs:
         command: [npm run demo, npm test]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
+    # Some tests need POSIX signals and tools. See "Limits on Windows" in docs/install.md.
+    continue-on-error: ${{ matrix.os == 'windows-latest' && matrix.command == 'npm test' }}
     steps:
       - uses: actions/checkout@v5
         with:
