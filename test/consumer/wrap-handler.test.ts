@@ -75,6 +75,8 @@ describe.each([false, true])('with perRecord: %s', (perRecord) => {
     'a callback': later,
     'a callback behind a wrapper': (...given) => later(...given),
     'a callback with a default': (event, context, callback = () => {}) => later(event, context, callback),
+    'a failure list that a wrapper returns without a promise': (...given) => listM2(given[0]),
+    'a destructured context': (event, { succeed }) => void setImmediate(succeed, listM2(event)),
     'the callback of an async function': async (event, _context, callback) => callback(null, listM2(event)),
     'context.succeed': (event, context) => void setImmediate(() => context.succeed(listM2(event))),
     ...Object.fromEntries(
@@ -158,6 +160,39 @@ describe.each([false, true])('with perRecord: %s', (perRecord) => {
     expect(numbers).toEqual([1, 1, 1]);
     expect(() => attemptFor(record('m1'))).toThrow('not being handled');
   });
+});
+
+describe('fewer settled results than records', () => {
+  const skipping =
+    (skipped: string, failing?: string): ExistingHandler =>
+    (event) =>
+      Promise.allSettled(
+        idsOf(event)
+          .filter((id) => id !== skipped)
+          .map((id) => id === failing && Promise.reject(noStock)),
+      );
+
+  it.each(['m1', 'm2', 'm3'])('fail nothing where none is rejected, and %s was skipped', async (skipped) => {
+    expect(failedIds(await wrapped(skipping(skipped)).deliver(three()))).toEqual([]);
+  });
+
+  it.each([
+    ['m1', 'm2', ['m1', 'm2', 'm3']],
+    ['m1', 'm3', ['m2', 'm3']],
+    ['m3', 'm2', ['m2', 'm3']],
+  ])('with %s skipped and %s rejected, all that it may be are retried', async (skipped, failing, retried) => {
+    expect(failedIds(await wrapped(skipping(skipped, failing)).deliver(three()))).toEqual(retried);
+  });
+});
+
+it('on Lambda, a handler with neither a promise nor a callback is told that nothing waits for its work', async () => {
+  vi.stubEnv('AWS_LAMBDA_FUNCTION_NAME', 'orders');
+  const warned = expect.stringContaining('empty event loop');
+  await wrapped(async () => {}).deliver(three());
+  await wrapped((_event, _context, callback) => callback()).deliver(three());
+  expect(warnings).not.toContainEqual(warned);
+  await wrapped((event) => void setImmediate(idsOf, event)).deliver(three());
+  expect(warnings).toContainEqual(warned);
 });
 
 describe('finished messages stay in the queue', () => {
@@ -251,7 +286,7 @@ describe('without a table', () => {
   const echo = () => wrapHandler({ scope: 'orders' }, (...given: unknown[]) => given);
 
   it('the import works, and an event fails', async () => {
-    await expect(echo()({ Records: three() })).rejects.toThrow('SQS_ONCE_TABLE');
+    await expect(echo()({ Records: three() })).rejects.toThrow(/SQS_ONCE_TABLE.*SQS_ONCE_DISABLED=true/);
   });
 
   it('SQS_ONCE_DISABLED passes a call straight through, also if set after the import', () => {

@@ -30,12 +30,18 @@ export async function callHandler(
   const restoreContext = redirectContext(context, callback);
   try {
     const returned = handler(event, context, getsCallback ? callback : third);
-    if (waitsForCallback && end === undefined && typeof Object(returned).then !== 'function') {
+    const isOpen = end === undefined && !isAnswer(returned);
+    if (isOpen && waitsForCallback) {
       warnOnce(
         'callback',
         'the handler returned no promise, so wrapHandler waits for its callback. If it never calls one, the function times out: make the handler async. This is logged once.',
       );
       await called.promise;
+    } else if (isOpen && process.env.AWS_LAMBDA_FUNCTION_NAME !== undefined) {
+      warnOnce(
+        'no-promise',
+        'the handler returned no promise, so its work counts as done, and Lambda no longer waits for an empty event loop. Make the handler async, and await its work. This is logged once.',
+      );
     }
     const value = await returned;
     if (end?.status === 'threw') throw end.error;
@@ -45,9 +51,15 @@ export async function callHandler(
   }
 }
 
+/** Whether a handler's return value tells how it ended: a promise, or a list of failures. */
+function isAnswer(returned: unknown): boolean {
+  const { then, batchItemFailures } = Object(returned);
+  return typeof then === 'function' || Array.isArray(batchItemFailures);
+}
+
 /** Parameters that `length` does not count: a rest parameter, a third one with a default, and `arguments`. */
 const hiddenParameters = /^[\w$\s]*\((?:[^)]*\.\.\.|[^),]*,[^),]*,[^)]*=)|\barguments\b/;
-const contextMethods = /\.(?:done|succeed|fail)\b/;
+const contextMethods = /(?:\.|[{,]\s*)(?:done|succeed|fail)\b/;
 
 /**
  * Whether a handler that returns no promise may still be working. Lambda finds out by waiting for an empty event loop,

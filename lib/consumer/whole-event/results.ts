@@ -78,14 +78,15 @@ function inTheirPlaces(
     ]),
   );
   // A handler may take its records out one by one. When all went well their order does not matter.
-  const isAllDone =
-    answer.length >= messages.length &&
-    answer.every((result) => isResult(result) && result.status === 'fulfilled');
+  const isAllDone = answer.length >= messages.length && answer.every(isFulfilled);
   // Of more results than records nobody knows which are whose.
   const isInPlace = answer.length <= records.length;
+  // With fewer, records may have been skipped or grouped, so a failure may belong to any later record.
+  const doubtfulAfter = answer.length < records.length ? answer.findIndex(isRejected) : -1;
   return messages.map(({ delivery, record }) => {
     const place = places.get(record) ?? places.get(delivery.messageId) ?? -1;
-    const result = isInPlace ? answer[place] : undefined;
+    const isDoubtful = doubtfulAfter !== -1 && place > doubtfulAfter;
+    const result = isInPlace && !isDoubtful ? answer[place] : undefined;
     if (isResult(result)) return result;
     return isAllDone ? done : failed('it has no settled result');
   });
@@ -94,7 +95,6 @@ function inTheirPlaces(
 /** Orders may have a status of their own. Only where one says that it was rejected, nothing else is believed done. */
 function areResults(answer: unknown): answer is readonly unknown[] {
   if (!Array.isArray(answer) || !answer.some(isResult)) return false;
-  const isRejected = (entry: unknown) => isResult(entry) && entry.status === 'rejected';
   return answer.some(isRejected) || answer.every((entry) => entry == null || isResult(entry));
 }
 
@@ -103,6 +103,14 @@ function isResult(entry: unknown): entry is Result {
   const fields = Object(entry) as { status?: unknown };
   if (fields.status !== 'rejected') return fields.status === 'fulfilled';
   return 'reason' in fields || Object.keys(fields).length === 1;
+}
+
+function isRejected(entry: unknown): boolean {
+  return isResult(entry) && entry.status === 'rejected';
+}
+
+export function isFulfilled(entry: unknown): boolean {
+  return isResult(entry) && entry.status === 'fulfilled';
 }
 
 function failedByList(): Failed {

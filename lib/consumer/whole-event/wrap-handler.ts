@@ -105,6 +105,11 @@ function checkNowPrepareLater<Body>(given: WrapHandlerOptions<Body>, gate: Gate)
   };
   settingsIn({}, dynamoClaims({ tableName: 'never-called' }));
   return () => {
+    if (options.claims === undefined && !process.env.SQS_ONCE_TABLE) {
+      throw new ConfigurationError(
+        "SQS_ONCE_TABLE is not set; set it to the claim table's name, or give the option claims. In unit tests, set SQS_ONCE_DISABLED=true, or give claims: memoryClaims()",
+      );
+    }
     const settings = settingsIn(process.env);
     const consumer = createConsumer({ ...settings, partialResponses: true }, gate);
     return { consumer, perRecord, partialResponses: settings.partialResponses };

@@ -6,7 +6,7 @@ import { consumeEvent } from '../consumer.ts';
 import { type Consumer, recordsOf } from '../event.ts';
 import { rememberAttempt } from './attempt-for.ts';
 import { deleteFinished } from './delete-finished.ts';
-import { resultsOf, unknownValue } from './results.ts';
+import { isFulfilled, resultsOf, unknownValue } from './results.ts';
 import { WholeEvent } from './whole-event.ts';
 
 /** Calls the user's handler with some of the event's records. */
@@ -79,9 +79,15 @@ class Calls {
 
 async function consumeWhole(whole: WholeEvent, event: SqsEvent, call: Call): Promise<SqsBatchResponse> {
   const part = { ...event, Records: await whole.begin() };
-  if (part.Records.length === 0) return whole.settle([]);
+  const given = part.Records.length;
+  if (given === 0) return whole.settle([]);
   return whole.answer(
-    () => call(part),
+    async () => {
+      const answer = await call(part);
+      // The handler skipped or grouped records, and nothing failed. Lambda would delete them all.
+      const isShortSuccess = Array.isArray(answer) && answer.length < given && answer.every(isFulfilled);
+      return isShortSuccess ? undefined : answer;
+    },
     () => part.Records,
   );
 }
