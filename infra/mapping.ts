@@ -1,4 +1,4 @@
-import { Stack } from 'aws-cdk-lib';
+import { Aws, Stack } from 'aws-cdk-lib';
 import { Alias, CfnEventSourceMapping, type IFunction, Version } from 'aws-cdk-lib/aws-lambda';
 import type { IQueue } from 'aws-cdk-lib/aws-sqs';
 import type { Construct } from 'constructs';
@@ -96,12 +96,14 @@ function sqsMappingsOf({ construct, function: fn }: Reader): CfnEventSourceMappi
     .filter((alias) => (behind ? functionBehind(alias) === behind : alias.lambda === fn));
   const names = [fn, behind ?? fn, ...aliases].flatMap(namesOf);
   const fixedName = functionResource(fn)?.functionName;
+  const nearbyNames = fixedName === undefined ? names : [...names, fixedName];
   const isOfFunction = (mapping: CfnEventSourceMapping): boolean => {
     const isNamed = (name: string): boolean => `${mapping.functionName}:`.startsWith(`${name}:`);
     // In another stack, which may go to another account, a fixed or imported name can mean another function.
     const isNearby = [Stack.of(fn), Stack.of(construct)].includes(Stack.of(mapping));
     if (!isNearby) return behind !== undefined && names.some(isNamed);
-    return names.some(isNamed) || (fixedName !== undefined && isNamed(fixedName));
+    const mapped = `${nameIn(mapping.functionName)}:`;
+    return nearbyNames.some((name) => mapped.startsWith(`${nameIn(name)}:`));
   };
   return app.filter(isCfn(CfnEventSourceMapping)).filter(isOfSqs).filter(isOfFunction);
 }
@@ -109,6 +111,11 @@ function sqsMappingsOf({ construct, function: fn }: Reader): CfnEventSourceMappi
 function namesOf(fn: IFunction): string[] {
   const resource = functionBehind(fn) === fn ? functionResource(fn) : undefined;
   return [fn.functionName, fn.functionArn, ...(resource ? [resource.ref, resource.attrArn] : [])];
+}
+
+/** The name in a function's ARN, with its alias or version. A token that hides the whole ARN stays as it is. */
+function nameIn(nameOrArn: string): string {
+  return nameOrArn.replace(/^.*:function:/, '').replace(/:\$LATEST$/, '');
 }
 
 /** The ARN is usually a token, but every other source has one of these. */
@@ -119,9 +126,19 @@ function isOfSqs(mapping: CfnEventSourceMapping): boolean {
 
 function readsQueue(mapping: CfnEventSourceMapping, queue: IQueue): boolean {
   const { eventSourceArn = '' } = mapping;
+  if (spellsOutQueue(mapping, queue)) return true;
   const resource = queueResource(queue);
   if (resource !== undefined) return [queue.queueArn, resource.attrArn].includes(eventSourceArn);
   // Two imports of one queue have different tokens.
   const resolved = (arn: string): string => JSON.stringify(Stack.of(mapping).resolve(arn));
   return resolved(eventSourceArn) === resolved(queue.queueArn);
+}
+
+/** Whether the mapping's ARN was put together from the queue's account and name. */
+function spellsOutQueue(mapping: CfnEventSourceMapping, queue: IQueue): boolean {
+  const [, , , , account, name] = mapping.eventSourceArn?.split(':') ?? [];
+  const resource = queueResource(queue);
+  const names = [queue.queueName, resource?.queueName, resource?.attrQueueName];
+  const owner = account === Aws.ACCOUNT_ID ? Stack.of(mapping).account : account;
+  return name !== undefined && names.includes(name) && owner === queue.env.account;
 }

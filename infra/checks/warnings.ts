@@ -4,6 +4,7 @@ import { processWide } from '../../lib/core/process-wide.ts';
 import { runAtSynth, warn } from '../at-synth.ts';
 import type { IdempotentConsumerProps } from '../consumer-props.ts';
 import { mappingSettings, mappingWithoutPartialResponses } from '../mapping.ts';
+import { longestQueueRetentionSeconds } from '../redelivery-window.ts';
 import {
   functionBehind,
   functionResource,
@@ -125,9 +126,14 @@ function deadLetterTimeLeft(parts: ConsumerParts): string | undefined {
   if (source === undefined || deadLetter === undefined || parts.queue.fifo) return undefined;
   const left = deadLetter - source;
   if (left < 0 || left >= day) return undefined;
+  // A shorter retention of the source queue can shorten retries, so it is the last resort.
+  const fix =
+    source + day <= longestQueueRetentionSeconds
+      ? 'give the dead-letter queue a retentionPeriod of 14 days'
+      : 'give the source queue a shorter retentionPeriod';
   return (
     `a message that SQS moves on its last day has only ${durationInWords(left)} left in the dead-letter queue: ` +
     `${durationInWords(deadLetter)} there − ${durationInWords(source)} in the queue, because a standard message's age counts from when it was sent; ` +
-    'give the source queue a shorter retentionPeriod'
+    fix
   );
 }

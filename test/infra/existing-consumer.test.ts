@@ -115,6 +115,32 @@ describe('a mapping is kept', () => {
     expect(variablesOf(Template.fromStack(stack)).SQS_ONCE_PARTIAL_RESPONSES).toBe('false');
   });
 
+  const arn = (stack: Stack, service: string, resource: string) => stack.formatArn({ service, resource });
+  const imported = (stack: Stack) => LambdaFunction.fromFunctionName(stack, 'Theirs', 'pay');
+
+  it.each<[string, (stack: Stack, queue: Queue, fn: LambdaFunction) => [string, string, IFunction?]]>([
+    ["the queue's fixed name", (stack, _, fn) => [fn.functionName, arn(stack, 'sqs', 'orders')]],
+    ["the queue's name", (stack, queue, fn) => [fn.functionName, arn(stack, 'sqs', queue.queueName)]],
+    ["the function's fixed name", (stack, queue) => [arn(stack, 'lambda', 'function:pay'), queue.queueArn]],
+    [
+      "an imported function's name",
+      (stack, queue) => [
+        `arn:aws:lambda:${stack.region}:${stack.account}:function:pay:live`,
+        queue.queueArn,
+        imported(stack),
+      ],
+    ],
+    ['the function behind $LATEST', (_, queue, fn) => [fn.functionArn, queue.queueArn, fn.latestVersion]],
+  ])('whose ARN has %s', (_, wire) => {
+    const stack = newStack();
+    const queue = new Queue(stack, 'Orders', { queueName: 'orders' });
+    const fn = inlineFunction(stack, { functionName: 'pay' });
+    const [functionName, eventSourceArn, given = fn] = wire(stack, queue, fn);
+    new CfnEventSourceMapping(stack, 'Own', { functionName, eventSourceArn });
+    adopt(stack, queue, given);
+    expect(mappingIds(stack)).toEqual(['Own']);
+  });
+
   it('where the queue is imported twice', () => {
     const stack = newStack();
     const imported = (id: string) => Queue.fromQueueArn(stack, id, Fn.importValue('orders'));
@@ -175,6 +201,17 @@ describe('a mapping is made', () => {
     expect(variablesOf(Template.fromStack(stack)).SQS_ONCE_PARTIAL_RESPONSES).toBe(partial);
   });
 
+  it.each([
+    ['another account', { account: '999999999999', resource: 'orders' }],
+    ['a longer name', { resource: 'orders-2' }],
+  ])('beside one of a queue with %s', (_, parts) => {
+    const stack = newStack();
+    const fn = inlineFunction(stack);
+    fn.addEventSourceMapping('Other', { eventSourceArn: stack.formatArn({ service: 'sqs', ...parts }) });
+    adopt(stack, new Queue(stack, 'Orders', { queueName: 'orders' }), fn);
+    expect(mappingIds(stack)).toContainEqual(ourMapping);
+  });
+
   it.each<[string, (stack: Stack) => IFunction]>([
     ['a fixed name', (stack) => inlineFunction(stack, { functionName: 'orders' })],
     [
@@ -193,6 +230,18 @@ describe('a mapping is made', () => {
       adopt(stack, Queue.fromQueueArn(stack, 'Orders', Fn.importValue('orders')), functionIn(stack));
     expect(stacks.map(mappingIds)).toEqual([[ourMapping], [ourMapping]]);
   });
+});
+
+it.each([
+  [4, 'give the dead-letter queue a retentionPeriod of 14 days'],
+  [14, 'give the source queue a shorter retentionPeriod'],
+])('where both queues keep messages for %i days, the advice is: %s', (days, advice) => {
+  const said = warnings((stack) => {
+    const retentionPeriod = Duration.days(days);
+    const deadLetterQueue = { queue: new Queue(stack, 'Dead', { retentionPeriod }), maxReceiveCount: 3 };
+    adopt(stack, new Queue(stack, 'Orders', { retentionPeriod, deadLetterQueue }), inlineFunction(stack));
+  });
+  expect(said.join()).toContain(advice);
 });
 
 it('without a dead-letter queue, what needs one names the cause', () => {
