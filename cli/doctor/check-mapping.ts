@@ -62,7 +62,7 @@ function checkResponses(
     return [
       warning('partial-responses-unused', {
         what: `the mapping reports batch item failures, and SQS_ONCE_PARTIAL_RESPONSES is ${told ?? 'not set'}`,
-        why: cost,
+        why: `unless your code gives partialResponses: true, ${cost}`,
         fix: tell,
       }),
     ];

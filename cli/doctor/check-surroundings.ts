@@ -60,8 +60,9 @@ function missingRight({ action, resource }: RightFacts, facts: Facts): Finding {
   const what = `the function's role may not ${action} on ${resource.split(/[:/]/).at(-1)}`;
   const why = rightIsFor[action] ?? 'the function needs it';
   const fix = `allow ${action} on ${resource}; a boundary or an organisation's policy may refuse it too`;
-  if (action !== 'sqs:ChangeMessageVisibility') return error('right-missing', { what, why, fix });
-  // Retries work without this right. With it our backoff applies, which can be shorter than the visibility timeout.
+  if (!['sqs:ChangeMessageVisibility', 'sqs:GetQueueUrl'].includes(action))
+    return error('right-missing', { what, why, fix });
+  // Retries work without these rights. With them our backoff applies, which can be shorter than the visibility timeout.
   const wouldShortenRetries =
     retrySeconds({ ...facts, rights: { status: 'seen', part: [] } }) < retrySeconds(facts);
   const first = wouldShortenRetries ? 'give the option backoff: false to keep these waits, then ' : '';
@@ -79,6 +80,7 @@ const rightIsFor: Readonly<Record<string, string>> = {
   'sqs:ReceiveMessage': 'Lambda reads the queue with this role',
   'sqs:DeleteMessage': 'Lambda acknowledges with this role',
   'sqs:GetQueueAttributes': "Lambda asks for it, and the function reads the queue's retry policy with it",
+  'sqs:GetQueueUrl': 'no variable has its URL; unless your code gives it, nothing can be parked',
   'sqs:ChangeMessageVisibility': 'without it every failed message waits for the whole visibility timeout',
   'sqs:SendMessage':
     'without it nothing can be parked: poison comes back until SQS moves it, without a reason',

@@ -1,7 +1,16 @@
 import { ListStackResourcesCommand } from '@aws-sdk/client-cloudformation';
 import { GetEventSourceMappingCommand } from '@aws-sdk/client-lambda';
+import { isToldOf } from './check-variables.ts';
 import { type Clients, lookAt } from './clients.ts';
-import { type Facts, type MappingFacts, type QueueFacts, type Seen, seen, variablesOf } from './facts.ts';
+import {
+  type Facts,
+  type MappingFacts,
+  type QueueFacts,
+  type Seen,
+  seen,
+  type Variables,
+  variablesOf,
+} from './facts.ts';
 import { lookAtAlarms } from './look-at-alarms.ts';
 import { lookAtFunction, mappingFacts, mappingsOf } from './look-at-function.ts';
 import { lookAtQueue } from './look-at-queue.ts';
@@ -108,6 +117,7 @@ async function lookAtConsumer(clients: Clients, found: Seen<MappingFacts>, named
     queueArn: seen(queue)?.arn,
     deadLetterQueueArn: dead?.arn,
     tableArn: seen(table)?.arn,
+    lookedUpArns: lookedUpArns(seen(queue), variables),
   };
   return {
     name: [seen(queue)?.name ?? queueName, seen(fn)?.name ?? functionName].filter(Boolean).join(' → '),
@@ -125,6 +135,15 @@ async function lookAtConsumer(clients: Clients, found: Seen<MappingFacts>, named
         roleArn === undefined ? notNamed('no role was seen') : await lookAtRights(clients, roleArn, deeds),
     },
   };
+}
+
+/** The queues whose URL the function asks SQS for. Its variables count only where they name this queue. */
+function lookedUpArns(queue: QueueFacts | undefined, variables: Variables | undefined): string[] {
+  if (queue === undefined || variables === undefined) return [];
+  const isNamed = variables.SQS_ONCE_QUEUE_URL !== undefined && isToldOf(variables, queue);
+  const targets = queue.redrive ? [queue.redrive.targetArn] : [];
+  if (!isNamed) return [queue.arn, ...targets];
+  return variables.SQS_ONCE_DLQ_URL === undefined ? targets : [];
 }
 
 /** A mapping that an old stack left behind goes on reading the queue. */

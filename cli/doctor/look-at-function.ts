@@ -12,7 +12,7 @@ import type { FunctionFacts, MappingFacts, Seen } from './facts.ts';
 export function lookAtFunction({ lambda }: Clients, nameOrArn: string): Promise<Seen<FunctionFacts>> {
   return lookAt(async () => {
     const configuration = await lambda.send(new GetFunctionConfigurationCommand({ FunctionName: nameOrArn }));
-    const concurrency = new GetFunctionConcurrencyCommand({ FunctionName: nameOrArn });
+    const concurrency = new GetFunctionConcurrencyCommand({ FunctionName: withoutAlias(nameOrArn) });
     return {
       name: configuration.FunctionName ?? nameOrArn,
       timeoutSeconds: configuration.Timeout ?? 3,
@@ -40,11 +40,27 @@ function lookAtVariables({
   return { status: 'seen', part: Object.fromEntries(ours) };
 }
 
-/** The mappings between queues and functions, as far as they are named. */
-export async function mappingsOf(
-  { lambda }: Clients,
-  asked: { readonly queueArn?: string | undefined; readonly functionName?: string | undefined },
-): Promise<readonly MappingFacts[]> {
+/** A function's name or ARN without its alias or version. */
+function withoutAlias(nameOrArn: string): string {
+  return /^(?:.*:function:)?[^:]*/.exec(nameOrArn)?.[0] ?? nameOrArn;
+}
+
+interface Asked {
+  readonly queueArn?: string | undefined;
+  readonly functionName?: string | undefined;
+}
+
+/** The mappings between queues and functions, as far as they are named. A function without one stands for its aliases. */
+export async function mappingsOf(clients: Clients, asked: Asked): Promise<readonly MappingFacts[]> {
+  const found = await listMappings(clients, asked);
+  const { queueArn, functionName } = asked;
+  if (found.length > 0 || functionName === undefined) return found;
+  const ending = functionName.includes(':function:') ? functionName : `:function:${functionName}`;
+  const all = await listMappings(clients, { queueArn });
+  return all.filter((mapping) => withoutAlias(mapping.functionName).endsWith(ending));
+}
+
+async function listMappings({ lambda }: Clients, asked: Asked): Promise<readonly MappingFacts[]> {
   const found: MappingFacts[] = [];
   let Marker: string | undefined;
   do {

@@ -8,6 +8,8 @@ export interface Deeds {
   readonly queueArn: string | undefined;
   readonly deadLetterQueueArn: string | undefined;
   readonly tableArn: string | undefined;
+  /** The queues whose URL no variable gives. */
+  readonly lookedUpArns: readonly string[];
 }
 
 /** What a role may do of what a consumer needs. AWS's simulation, which changes nothing. */
@@ -24,6 +26,7 @@ export function lookAtRights(
       ],
       [deeds.deadLetterQueueArn, ['sqs:SendMessage']],
       [deeds.tableArn, claimActions],
+      ...deeds.lookedUpArns.map((arn) => [arn, ['sqs:GetQueueUrl']] as const),
     ];
     const rights: RightFacts[] = [];
     for (const [resource, actions] of needed) {

@@ -49,14 +49,16 @@ export function retrySeconds(facts: Facts, variables: Variables = variablesOf(fa
   if (queue === undefined) return 0;
   const policy = policyOf(queue, variables);
   const maxAttempts = givenAttempts(variables);
-  const queueDecides = maxAttempts === undefined && setsOwnPolicy(policy.maxReceiveCount);
+  const refused = seen(facts.rights)?.filter(({ allowed }) => !allowed) ?? [];
+  const hasUrl = !refused.some(
+    ({ action, resource }) => action === 'sqs:GetQueueUrl' && resource === queue.arn,
+  );
+  const queueDecides = hasUrl && maxAttempts === undefined && setsOwnPolicy(policy.maxReceiveCount);
   const attempts = (queueDecides ? retriesLeft(policy, 0) : maxAttempts) ?? defaults.maxAttempts;
   const tries = Math.min(attempts, policy.maxReceiveCount, queue.redrive?.maxReceiveCount ?? Infinity);
   if (tries === Infinity) return queue.retentionSeconds;
 
-  const maySetWaits = !seen(facts.rights)?.some(
-    ({ action, allowed }) => action === 'sqs:ChangeMessageVisibility' && !allowed,
-  );
+  const maySetWaits = hasUrl && !refused.some(({ action }) => action === 'sqs:ChangeMessageVisibility');
   let ageMillis = 0;
   for (let receives = 1; receives < tries; receives += 1) {
     const ourMillis = backoffMillis(defaultBackoff, receives, 0);

@@ -288,6 +288,19 @@ test('a table that only --table names is checked, and has to exist', async () =>
   expect(await ids('nowhere')).toEqual(['table-missing']);
 });
 
+test.each<[Record<string, string | undefined>, string[]]>([
+  [{ SQS_ONCE_QUEUE_URL: undefined }, ['queue', 'dlq']],
+  [{}, ['dlq']],
+  [{ SQS_ONCE_DLQ_URL: 'https://sqs.example.com/000000000000/dead' }, []],
+])('with the variables %o, the right to look up a URL is needed for %j', async (more, queues) => {
+  const findings = await findingsOf((d) => {
+    Object.assign(variables(d), more);
+    d.denied.push('sqs:GetQueueUrl');
+  });
+  const missing = findings.filter(({ id, level }) => id === 'right-missing' && level === 'warning');
+  expect(missing.map(({ what }) => (what.endsWith('-dlq') ? 'dlq' : 'queue'))).toEqual(queues);
+});
+
 const undecryptable = (d: Deployment) =>
   Object.assign(d.fn, { Environment: { Error: { ErrorCode: 'AccessDeniedException' } } });
 

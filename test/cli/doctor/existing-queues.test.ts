@@ -133,6 +133,13 @@ test.each([
   expect(finding).toMatchObject({ level: 'warning', fix: expect.stringMatching(fix) });
 });
 
+test("without the right to look up the queue's URL, five attempts wait for the visibility timeout", () => {
+  const rights = seenAs([
+    { action: 'sqs:GetQueueUrl', resource: 'arn:aws:sqs:us-east-1:1:orders', allowed: false },
+  ]);
+  expect(retrySeconds({ ...factsOf({ ...usual, receives: 8 }), rights })).toBe(4 * usual.visibility);
+});
+
 test.each<[number | undefined, Variables, string]>([
   [3, {}, 'retries last 1 hour'],
   [3, { SQS_ONCE_MAX_ATTEMPTS: '5' }, 'retries last 1 minute'],
