@@ -101,7 +101,7 @@ async function setupOfTemplate(aws: LocalAws, file: string, options: LocalOption
   const { target, maxReceiveCount } = redriveOf(template, queue);
   const source = stack.queues.get(queue.id) as SeededQueue;
   const deadLetters = stack.queues.get(target?.id ?? '');
-  const { env, unknown } = environmentOf(fn, stack);
+  const { env, unknown, overruled } = environmentOf(fn, stack);
   const tableName = unknown.includes('SQS_ONCE_TABLE') ? options.table : env.SQS_ONCE_TABLE;
   // The claim table may be in another stack. --more-table may create it too.
   const created = [
@@ -130,7 +130,10 @@ async function setupOfTemplate(aws: LocalAws, file: string, options: LocalOption
       NODE_OPTIONS: instrumented(env.NODE_OPTIONS ?? process.env.NODE_OPTIONS),
     },
     unknown: unknown.filter((name) => name !== 'SQS_ONCE_TABLE'),
-    leftOut: leftOutOf(template, consumer),
+    leftOut: [
+      ...leftOutOf(template, consumer),
+      ...overruled.map((name) => `your shell's ${name}: the function gets the template's value`),
+    ],
   };
 }
 

@@ -2,15 +2,21 @@ import { evaluate } from './intrinsics.ts';
 import type { SeededStack } from './seed.ts';
 import { type Resource, referenceOf, textOf, variablesOf } from './template.ts';
 
-/**
- * A function's environment with the local names and URLs. Variables whose values exist only on AWS are listed as unknown.
- * The shell overrides every value except a literal and a direct reference to a queue or a table.
- */
+/** A function's environment with the local names and URLs. */
+interface Environment {
+  readonly env: Readonly<Record<string, string>>;
+  /** Variables whose values exist only on AWS. */
+  readonly unknown: readonly string[];
+  /** Variables of the shell that lose to a literal. One may be the address of a mock, and the literal the real service. */
+  readonly overruled: readonly string[];
+}
+
+/** The shell overrides every value except a literal and a direct reference to a queue or a table. */
 export function environmentOf(
   fn: Resource,
   stack: SeededStack,
   shell: NodeJS.ProcessEnv = process.env,
-): { readonly env: Readonly<Record<string, string>>; readonly unknown: readonly string[] } {
+): Environment {
   const reference = (name = '') => localValueOf(name, stack);
   const written = variablesOf(fn.written.Properties);
   const env: Record<string, string> = {};
@@ -21,7 +27,10 @@ export function environmentOf(
     if (text === undefined) unknown.push(name);
     else env[name] = text;
   }
-  return { env, unknown };
+  const overruled = Object.keys(env).filter(
+    (name) => textOf(written[name]) !== undefined && ![undefined, env[name]].includes(shell[name]),
+  );
+  return { env, unknown, overruled };
 }
 
 function localValueOf(reference: string, { queues, tables }: SeededStack): string | undefined {

@@ -4,7 +4,7 @@ import { DescribeTableCommand } from '@aws-sdk/client-dynamodb';
 import { Template } from 'aws-cdk-lib/assertions';
 import { SqsEventSource } from 'aws-cdk-lib/aws-lambda-event-sources';
 import { Queue } from 'aws-cdk-lib/aws-sqs';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { type LocalSetup, setUp } from '../../../cli/local/setup.ts';
 import { consumerOf } from '../../../cli/local/template/consumer.ts';
 import { environmentOf } from '../../../cli/local/template/environment.ts';
@@ -19,6 +19,7 @@ describe('a SAM template', () => {
   let aws: LocalAws;
   let setup: LocalSetup;
   beforeAll(async () => {
+    vi.stubEnv('SHOP_VERSION', 'mine');
     aws = await startLocalAws();
     setup = await setUp(aws, { template, table: 'claims', fifo: false, workers: 1, dlq: 50 });
   });
@@ -64,6 +65,7 @@ describe('a SAM template', () => {
       'Ship.Orders.FilterCriteria: not supported locally',
       'AWS::S3::Bucket: Uploads',
       'Schedule event: Ship.Nightly',
+      "your shell's SHOP_VERSION: the function gets the template's value",
     ]);
   });
 });
@@ -71,8 +73,9 @@ describe('a SAM template', () => {
 test('the shell overrides a default and an unknown value, but not a literal', () => {
   const { fn } = consumerOf(readTemplate(template));
   const shell = { SHOP_STAGE: 'mine', SHOP_TOKEN: 'mine', SHOP_VERSION: 'mine' };
-  const { env } = environmentOf(fn, { queues: new Map(), tables: new Map() }, shell);
+  const { env, overruled } = environmentOf(fn, { queues: new Map(), tables: new Map() }, shell);
   expect(env).toMatchObject({ ...shell, SHOP_VERSION: '1.10' });
+  expect(overruled).toEqual(['SHOP_VERSION']);
 });
 
 test('a mapping that the CDK makes for an alias or a version leads to the function', () => {
