@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { relative } from 'node:path';
-import { parseAst } from 'vite';
+import { normalizePath, parseAst } from 'vite';
 import { defineConfig, type Plugin } from 'vitest/config';
 
 /**
@@ -9,12 +9,12 @@ import { defineConfig, type Plugin } from 'vitest/config';
  * exports to the twin that is being loaded, if there is one.
  */
 function standIns(): Plugin {
-  const rooms = ['lib', 'testing', 'cli'].map((room) => `${import.meta.dirname}/${room}/`);
+  const rooms = ['lib', 'testing', 'cli'].map((room) => `${normalizePath(import.meta.dirname)}/${room}/`);
   return {
     name: 'stand-ins',
     transform(code, id) {
       if (!rooms.some((room) => id.startsWith(room))) return;
-      const file = relative(import.meta.dirname, id);
+      const file = normalizePath(relative(import.meta.dirname, id));
       const offer = (name: string) =>
         `${name} = globalThis.standIn(${JSON.stringify(name)}, ${name}, "${file}");`;
       let functions = '';
