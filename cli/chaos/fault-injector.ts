@@ -150,7 +150,7 @@ export function createFaultInjector(options: FaultInjectorOptions): FaultInjecto
     return place === -1 ? undefined : waiting.splice(place, 1)[0];
   }
 
-  /** The worker has paused itself. The runner must know, because it measures the invocation's time. */
+  /** The worker blocks before its outcome, until the runner stops it. */
   function pausedItself(worker: number): void {
     outcomePauses.pausedItself(worker);
     if (!paused.has(worker)) pause(worker, longestOutcomePauseMillis);

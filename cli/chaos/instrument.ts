@@ -32,6 +32,9 @@ const steps: ReadonlySet<string> = new Set<StepEventType>([
   'answering',
 ]);
 
+/** Long enough for a busy runner, and shorter than any pause. */
+const waitForPauseMillis = 3_000;
+
 let armed: readonly PlannedCrash[] = [];
 let pauseBefore: string | undefined;
 const following = new AsyncLocalStorage<ReplyCount>();
@@ -41,7 +44,7 @@ subscribe(eventChannelName, (message) => {
   const event = message as OnceEvent;
   if (event.error !== undefined) shortenMissingTable(event.error);
   if (!steps.has(event.type)) report(event);
-  if (event.type === 'settling' && event.messageId === pauseBefore) pauseItself();
+  if (event.type === 'settling' && event.messageId === pauseBefore) waitForPause();
   const planned = armed.find((one) => starts(one, event));
   if (planned !== undefined) crashSoon(planned);
 });
@@ -100,11 +103,14 @@ function shortenMissingTable(error: Error): void {
   delete error.cause;
 }
 
-/** The work is done but not recorded: the worst moment for another worker to take over. */
-function pauseItself(): void {
+/**
+ * The work is done but not recorded: the worst moment for another worker to take over. This blocks until the runner has
+ * stopped the process. A SIGSTOP of its own could come after the runner's, and stop it again when the pause is over.
+ */
+function waitForPause(): void {
   pauseBefore = undefined;
   process.send?.({ type: 'sqs-once', pausedNow: true } satisfies PausedStep);
-  process.kill(process.pid, 'SIGSTOP');
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, waitForPauseMillis);
 }
 
 function report({ type, messageId, attempt, fence, reason, error, step: name }: OnceEvent): void {
