@@ -44,6 +44,10 @@ type Silence = { readonly type: 'timed-out' } | { readonly type: 'died' };
 /** Lambda gives a function 10 seconds to load. Here several load at once, from their sources, on whatever machine. */
 const loadMillis = 30_000;
 
+const needsCompiler = /SyntaxError|Cannot find module/;
+const buildFirst =
+  'Node.js runs TypeScript only as ES modules whose imports have their extensions, and without enums. For other code, build it and give the JavaScript, such as dist/orders.handler.';
+
 /**
  * One process with the handler loaded: what Lambda calls a sandbox. It runs one invocation at a time and is
  * killed with SIGKILL when one takes too long.
@@ -103,7 +107,9 @@ export class Worker {
     if (word.type === 'runner:ready') return;
     const why =
       word.type === 'runner:refused' ? (word.error.stack ?? word.error.message) : `its process ${word.type}`;
-    throw new Error(`The handler in ${this.#program.handler.file} does not load: ${why}`);
+    const { file } = this.#program.handler;
+    const advice = /\.m?ts$/.test(file) && needsCompiler.test(why) ? `\n${buildFirst}` : '';
+    throw new Error(`The handler in ${file} does not load: ${why}${advice}`);
   }
 
   async invoke(records: readonly SqsRecord[], requestId: string): Promise<InvocationEnd> {

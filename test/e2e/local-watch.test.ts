@@ -67,3 +67,10 @@ test('creating a missing import restarts the workers', async () => {
   opened.type('"ada"');
   await opened.shown('hello "ada"');
 });
+
+test('TypeScript that needs a compiler is refused with the advice to build it', async () => {
+  project.write('greet.ts', saying('body'));
+  const { shown } = await project.open('--handler', 'greet.handler', '--queue', 'greet', '--watch');
+  project.write('greet.ts', `import { words } from './words'; ${saying('words + body')}`);
+  await shown('build it and give the JavaScript');
+});
