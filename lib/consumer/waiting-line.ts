@@ -1,14 +1,40 @@
 import { inTime } from '../core/clock.ts';
-import { mayIsolate } from '../core/queue-policy.ts';
-import { type Delivery, type Invocation, type ReadDelivery, returned } from '../invocation/delivery.ts';
+import { isRetainedAt, lineStartMillis, mayIsolate, type QueuePolicy } from '../core/queue-policy.ts';
+import {
+  type Delivery,
+  type Ending,
+  type Invocation,
+  type ReadDelivery,
+  returned,
+} from '../invocation/delivery.ts';
 import { receivesLeft } from '../settle/dead-letter.ts';
 import { setVisibility } from '../settle/visibility.ts';
 
-/** Whether a message of this event may run alone. SQS would move a neighbour on its last delivery away untried. */
+/** Whether a message of this event may run alone. SQS must not move or delete a neighbour that waits for it. */
 export function mayRunAlone(invocation: Invocation): Promise<boolean> {
-  const { deliveries } = invocation;
-  invocation.mayIsolate ??= Promise.all(deliveries.map(receivesLeft)).then(mayIsolate);
+  invocation.mayIsolate ??= canAllWait(invocation);
   return invocation.mayIsolate;
+}
+
+async function canAllWait({ deliveries }: Invocation): Promise<boolean> {
+  if (!mayIsolate(await Promise.all(deliveries.map(receivesLeft)))) return false;
+  return (await Promise.all(deliveries.map(outlivesLastTurn))).every(Boolean);
+}
+
+async function outlivesLastTurn(delivery: Delivery): Promise<boolean> {
+  const policy = await ownPolicyOf(delivery);
+  if (policy === undefined) return true;
+  const { invocation, sentAtMillis } = delivery;
+  const ageMillis = invocation.settings.store.ambient.wallMillis() - sentAtMillis;
+  const startMillis = lineStartMillis(policy, invocation.deadline.remainingMillis());
+  return isRetainedAt(
+    policy,
+    ageMillis + startMillis + invocation.deliveries.length * turnMillis(invocation),
+  );
+}
+
+function ownPolicyOf({ invocation, record }: Delivery): Promise<QueuePolicy | undefined> {
+  return invocation.queueOf(record.eventSourceARN).ownPolicy();
 }
 
 /**
@@ -24,10 +50,18 @@ export async function enterAlone(delivery: ReadDelivery): Promise<(() => void) |
   const leave = await gate.enter('alone', invocation);
   if (leave === undefined) return undefined;
   line.splice(line.indexOf(delivery), 1);
-  const waits = line.map((other) => [other, returned(millisUntilTurn(other))] as const);
+  const waits = await Promise.all(line.map(waitInLine));
   // The queue's URL may have to be looked up, which the signal does not end.
   if (waits.length > 0) await inTime(setVisibility(invocation, waits, signal), outOfTime, undefined);
   return leave;
+}
+
+async function waitInLine(delivery: Delivery): Promise<readonly [Delivery, Ending]> {
+  const startMillis = lineStartMillis(
+    await ownPolicyOf(delivery),
+    delivery.invocation.deadline.remainingMillis(),
+  );
+  return [delivery, returned(startMillis + millisUntilTurn(delivery))];
 }
 
 /** When a message in the line should be visible again; 0 for any other message. */

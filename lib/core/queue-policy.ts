@@ -88,6 +88,23 @@ export function mayIsolate(receivesLeftInBatch: readonly number[]): boolean {
   return receivesLeftInBatch.every((left) => left > 0);
 }
 
+/** Whether SQS still has a message at this age. Messages that run alone come back one by one, which takes time. */
+export function isRetainedAt({ retentionSeconds }: QueuePolicy, ageMillis: number): boolean {
+  return retentionSeconds === undefined || ageMillis < retentionSeconds * 1_000;
+}
+
+/**
+ * From when the turns count of messages that wait in an invocation to run alone. With few receives none of them may
+ * come back before that invocation is over:
+ *
+ *   waits ── starts ── its turn comes: delivered again, for the last time ── in flight ── SQS moves it, though it is done
+ *
+ * @param policy `undefined` where the queue has enough receives
+ */
+export function lineStartMillis(policy: QueuePolicy | undefined, remainingMillis: number): number {
+  return policy !== undefined && Number.isFinite(remainingMillis) ? remainingMillis : 0;
+}
+
 /** A lease outlasts its invocation by two seconds, and a cold start delays both. */
 const shortWaitMillis = 5_000;
 

@@ -60,6 +60,16 @@ const clauses: readonly (readonly [string, Trial, finished: number, twin: object
     { waitsForLease: () => () => false },
   ],
   [
+    'a crash, and a retention that is too short for running one at a time',
+    trialOf({ visibilitySeconds: 60, timeoutSeconds: 60 }, crash, {
+      retentionSeconds: 360,
+      load: 0.85,
+      form: 'wrapHandler',
+    }),
+    10,
+    { isRetainedAt: () => () => true },
+  ],
+  [
     'a provider that hangs, so that most of a batch does not start',
     trialOf({ order: 'loop' }, { kind: 'slow outage', seconds: 590 }),
     10,
@@ -99,6 +109,14 @@ test('a handler that throws for one message finishes the others, which all fail 
   const trial = trialOf({ answer: 'throws' }, poison, { form: 'wrapHandler' });
   expect((await runTrial(trial, product)).finished).toBe(9);
   expect((await runTrial(trial, await replacing(equalWaits as object))).finished).toBe(0);
+});
+
+test('a message that waits to run alone is not delivered again while it runs', async () => {
+  const slow = { visibilitySeconds: 1_800, timeoutSeconds: 300, partialResponses: false };
+  const trial = trialOf(slow, { ...crash, victim: 1 });
+  expect(await runTrial(trial, product)).toEqual({ finished: 10, repeats: 0 });
+  const turnsFromNow: object = { lineStartMillis: () => () => 0 };
+  expect(await findHarm([trial], await replacing(turnsFromNow))).toContain('L23 is broken');
 });
 
 test('no harm is done in 200 random trials', { timeout: 120_000 }, async () => {

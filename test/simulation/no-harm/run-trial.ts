@@ -72,7 +72,9 @@ class Run {
   }
 
   async #invoke(records: readonly SqsRecord[]): Promise<void> {
-    const { timeoutSeconds, partialResponses } = this.#trial.setting;
+    const { setting, unusedSeconds = 0 } = this.#trial;
+    const { partialResponses } = setting;
+    const timeoutSeconds = setting.timeoutSeconds - unusedSeconds;
     const sandbox = this.#sandbox();
     const endsAtMillis = this.#agenda.nowMillis + timeoutSeconds * 1_000;
     sandbox.ambient.after(timeoutSeconds * 1_000, sandbox.kill);

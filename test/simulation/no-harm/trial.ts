@@ -31,6 +31,8 @@ export interface Trial {
   /** The share of the function's timeout that a healthy batch needs at most. */
   readonly load: number;
   readonly retentionSeconds: number;
+  /** Invocations end so much before the function's timeout. */
+  readonly unusedSeconds?: number;
 }
 
 const rows = [
