@@ -12,8 +12,9 @@ export function drawTrials(seed: number, count: number): readonly Trial[] {
 function isStatedException({ setting, form, fault }: Trial): boolean {
   if (!setting.fifo || setting.partialResponses) return false;
   const listsFailures = setting.answer !== 'throws';
+  const returnsFinished = form === 'consumeOnce' || form === 'middleware';
   // Unprotected, Lambda deletes the failed message, and its group goes on.
-  if (fault.kind === 'throws') return listsFailures && setting.receives === undefined;
+  if (fault.kind === 'throws') return listsFailures && (setting.receives === undefined || returnsFinished);
   // The group cannot pause, so more of it meets the outage.
   const failsSingly = form === 'consumeOnce' || (form === 'middleware' && listsFailures);
   return 'seconds' in fault && setting.batchSize > 1 && failsSingly;
