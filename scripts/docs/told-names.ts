@@ -32,6 +32,8 @@ const foreign: readonly string[] = [
   'AWSLambdaSQSQueueExecutionRole',
   'DescribeTable',
   'Scan',
+  'SendEmail',
+  'AWS_ENDPOINT_URL_SESV2',
 ];
 
 /** What a page writes as code and nobody knows: a name that was changed, a file that moved. */
