@@ -7,6 +7,8 @@ export interface Fault {
   readonly findings: readonly string[];
   /** Part of what is said of the first. */
   readonly said: string;
+  /** For findings that are errors in other cases. */
+  readonly isOnlyWarned?: true;
   plant(ward: Ward): Promise<Heal>;
 }
 
@@ -32,8 +34,8 @@ const onlyWarned: ReadonlySet<string> = new Set([
 ]);
 
 /** What the doctor ends with: warnings alone are no reason to stop a pipeline. */
-export function exitCodeOf({ findings }: Fault): number {
-  return findings.every((id) => onlyWarned.has(id)) ? 0 : 1;
+export function exitCodeOf({ findings, isOnlyWarned }: Fault): number {
+  return isOnlyWarned || findings.every((id) => onlyWarned.has(id)) ? 0 : 1;
 }
 
 const found = (findings: string, said: string, plant: Fault['plant']): Fault => ({
@@ -107,9 +109,15 @@ export const faults: readonly Fault[] = [
   found('batch-right-missing', 'may not dynamodb:PartiQLInsert, dynamodb:PartiQLUpdate on', (ward) =>
     ward.deny('dynamodb:PartiQL*'),
   ),
-  found('queue-variable', 'SQS_ONCE_QUEUE_URL names renamed-since', (ward) =>
-    ward.variables({ SQS_ONCE_QUEUE_URL: 'https://sqs.us-east-1.amazonaws.com/000000000000/renamed-since' }),
-  ),
+  // The function then has to look up its dead-letter queue, which its role may not do.
+  {
+    ...found('queue-variable right-missing', 'SQS_ONCE_QUEUE_URL names renamed-since', (ward) =>
+      ward.variables({
+        SQS_ONCE_QUEUE_URL: 'https://sqs.us-east-1.amazonaws.com/000000000000/renamed-since',
+      }),
+    ),
+    isOnlyWarned: true,
+  },
   found('variable-refused', 'SQS_ONCE_LEASE_SECONDS is 1; give a number from 3', (ward) =>
     ward.variables({ SQS_ONCE_LEASE_SECONDS: '1' }),
   ),
