@@ -12,14 +12,14 @@ export function isBeforeOutcome({ kind, fraction }: WorkerFault): boolean {
 }
 
 /**
- * Workers that pause themselves before they settle a message that is delivered twice. When the lease has expired, the
+ * Workers that are paused before they settle a message that is delivered twice. When the lease has expired, the
  * copy runs on another worker and finishes first.
  */
 export interface OutcomePauses {
   readonly count: number;
   /** @param choose takes a planned pause, if there is one */
   delivered(worker: number, deliveries: readonly Delivery[], choose: () => WorkerFault | undefined): void;
-  /** The worker has paused itself, as planned. */
+  /** The worker waits for its pause, as planned. */
   pausedItself(worker: number): void;
   /** The worker ended before its pause; returns that pause, for another worker. */
   missed(worker: number): WorkerFault | undefined;

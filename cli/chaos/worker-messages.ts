@@ -12,7 +12,7 @@ export interface PauseOrder extends StepMessage {
   readonly pauseBefore: string;
 }
 
-/** A worker has paused itself. It continues on SIGCONT. */
+/** A worker blocks before its outcome, and waits for the runner to stop it. */
 export interface PausedStep extends StepMessage {
   readonly pausedNow: true;
 }
